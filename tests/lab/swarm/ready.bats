@@ -40,14 +40,19 @@ objects() {
 		find node?/data* node?/etc backups journal.db -type f ! -name '*.db' ! -name '*.wal' -exec md5sum {} + | sort)
 }
 
+check_live() { quorate_as live check --live -o json && exits live "$1"; }
+
+# has_problem CODE REGEX: the last check has a problem with this code, and its message matches.
+has_problem() { json_of live ".problems[]? | select(.code == \"$1\").message" | grep -E -- "$2"; }
+
 @test "a healthy swarm is ready, and nothing changes" {
 	local before
 	before=$(objects)
 	"$lab" mark
-	is_ready
-	says live 'swarm/recover-quorum +ready'
-	says live 'swarm/restore +ready'
-	says_not live 'not checked'
+	check_live 0
+	has_ids 'ready runbook' "$(json_of live 'select(.result == "ready").runbook')" swarm/recover-quorum swarm/restore
+	same "" json_of live 'select(.result == "not_checked").title'
+	same 0 json_of live 'select(.type == "verdict").unchecked'
 	same "" "$lab" changes
 	same "$before" objects
 	has_valid_metrics
@@ -55,7 +60,8 @@ objects() {
 
 @test "an old backup is found" {
 	edit "$QUORATE_LAB/backups/swarm.tgz.json" "s/\"created\": *[0-9]*/\"created\": $(((EPOCHSECONDS - 31 * 86400 - 60) * 1000))/"
-	finds 'swarm.tgz is 31 days old'
+	check_live 1
+	has_problem fault 'swarm.tgz.* 31 '
 }
 
 @test "an unlock key that the site does not name, that is missing, or that is wrong is found" {
@@ -63,18 +69,22 @@ objects() {
 	finds 'swarm/recover-quorum: \{ key_file: FILE \}'
 	put_back
 	edit "$QUORATE_LAB/unlock-key" 's/-1-.\{8\}/-1-AAAAAAAA/'
-	finds 'does not unlock node2'
-	says live 'does not unlock the backup'
+	check_live 1
+	has_problem file 'node2.*docker swarm unlock-key'
+	has_problem file 'swarm.tgz.*docker swarm unlock-key'
 	rm "$QUORATE_LAB/unlock-key"
-	finds 'unlock-key, which does not exist'
+	check_live 1
+	has_problem file '/unlock-key.* not exist'
 }
 
 @test "a missing way to stop an engine is found" {
 	edit "$QUORATE_LAB/site.yaml" 's/key_file:/stop_engine: [no-such-stop, docker], &/'
-	finds 'the program no-such-stop is missing on node1, node2 and node3'
+	check_live 1
+	has_problem program 'no-such-stop.*node1.*node2.*node3'
 }
 
 @test "a removed ssh key is found" {
 	edit "$QUORATE_LAB/ssh/id.pub" 's/^/# /'
-	finds 'cannot log in to node.*Permission denied'
+	check_live 1
+	has_problem login 'node.*Permission denied'
 }

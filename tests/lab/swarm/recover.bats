@@ -53,7 +53,7 @@ teardown() { lab_evidence; }
 	replace node2 node3
 	quorate_end run
 	exits run 0
-	says_not run 'differs from the prediction'
+	names_not run prediction
 }
 
 @test "all engines name the same leader" { one_leader; }

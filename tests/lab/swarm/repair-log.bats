@@ -76,6 +76,9 @@ replace_tool() {
 	tools=$desk/tools:$PATH
 }
 
+# starts_of PATH: prints how often the newest run has started this step.
+starts_of() { count last_run "select(.type == \"step.started\" and .path == \"$1\").path"; }
+
 is_stopped() { [[ $(engines_up) != *node1* ]]; }
 
 # The stop command of this run leaves time for a signal.
@@ -117,7 +120,8 @@ kill_in_cut() {
 	PATH=$tools quorate_as full run swarm/repair-log --yes "${commands[@]}"
 	exits full 1
 	says full 'No space left'
-	says_not full 'start +repair'
+	step_ended copy failed
+	same 0 starts_of repair.stop
 	same "$before" cksum "$(log_file)"
 	same "" find "$data" -maxdepth 1 -name 'swarm.*'
 	quorate_as again resume last --retry --yes
@@ -171,7 +175,7 @@ kill_in_cut() {
 	until_ 60 one_leader
 	quorate_as again resume last --yes
 	exits again 0
-	says_not again 'start +repair.stop'
+	same 1 starts_of repair.stop
 	is_back
 }
 
@@ -185,8 +189,9 @@ kill_in_cut() {
 	until_ 30 has_log_error
 	quorate_as run run swarm/repair-log --yes "${commands[@]}"
 	exits run 1
-	says run 'damaged in the middle'
-	says_not run 'start +repair'
+	step_ended check failed
+	names run 'in the middle'
+	same 0 starts_of repair.stop
 	same "$before" cksum "$(log_file)"
 }
 

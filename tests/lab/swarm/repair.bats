@@ -20,24 +20,12 @@ setup() {
 }
 teardown() { lab_evidence; }
 
-replace_machines() {
-	"$lab" wipe node2 node3
-	"$lab" start node2 node3
-}
-
 decide() {
 	if [[ $1 = *'Look again'* ]]; then entry "$1" 'show the plan' || echo; else echo -; fi
 }
 
-@test "one repair recovers the swarm" {
-	replace_machines
-	repair_start first
-	repair_ends first
-	recovered 3
-}
-
 @test "after kill -9 before and after the force, the next repair continues" {
-	replace_machines
+	replace node2 node3
 	repair_start 1
 	kill_in 1 swarm/recover-quorum .
 	repair_start 2

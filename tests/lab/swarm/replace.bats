@@ -45,7 +45,7 @@ is_down() { [[ $(docker_on "$(voice)" node inspect "$1" --format '{{.Status.Stat
 	replace node3
 	quorate_end run
 	exits run 0
-	says_not run 'differs from the prediction'
+	names_not run prediction
 }
 removed() { [[ $(docker_on "$(voice)" node ls -q | wc -l) = 2 ]]; }
 

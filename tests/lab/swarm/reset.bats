@@ -26,7 +26,7 @@ copies() { find "$QUORATE_LAB/node3/data" -path '*/swarm.quorate-*/raft' -prune;
 reset_node3() {
 	quorate_as reset run swarm/reset-node --yes --input nodes=node3 "$@"
 	exits reset 0
-	says_not reset 'differs from the prediction'
+	names_not reset prediction
 	one_leader
 	same "node1 node2 node3" eval 'reachable_managers | xargs'
 	same "" ghosts

@@ -25,7 +25,7 @@ teardown() { lab_evidence; }
 # write_site N: writes a site without node3, in which node1 has the address of node N.
 write_site() {
 	export SITE=$QUORATE_LAB/restore.yaml
-	printf 'site: lab\nnodes:\n' >"$SITE"
+	printf 'site: lab\nstore: "sqlite:journal.db"\nnodes:\n' >"$SITE"
 	local pair
 	for pair in "1 $1" "2 2" "4 4"; do
 		echo "  node${pair% *}: { engine: \"unix://$QUORATE_LAB/node${pair% *}/docker.sock\", address: 10.99.$QUORATE_LAB_NET.${pair#* } }"
@@ -39,7 +39,8 @@ write_site() {
 		--input "engine=$(docker_on node1 version --format '{{.Server.Version}}')" --input join=node2,node4 --input replacements=1s \
 		--input "stop_engine=$lab,stop,{node}" --input "start_engine=$lab,start,{node}"
 	exits wrong 1
-	says wrong "The backup was made at the address 10.99.$QUORATE_LAB_NET.3"
+	step_ended address failed
+	last_run 'select(.path == "address")' | grep -wF "10.99.$QUORATE_LAB_NET.3"
 	! forced node1 || false
 }
 

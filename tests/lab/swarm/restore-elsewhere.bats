@@ -78,12 +78,12 @@ is_manager() { [[ $(raft_state "$1") = "active true" ]]; }
 	slay killed all
 	quorate_end killed
 	"$lab" ssh node2 'iptables-save | grep -v QUORATE | iptables-restore'
-	quorate_as found diagnose
-	says found 'iptables on node2 has lost'
+	diagnoses swarm.interrupted_run
+	json_of findings 'select(.finding == "swarm.interrupted_run").evidence[]?' | grep 'iptables.*node2'
 	quorate_as resumed resume last --yes
 	restart_if_asked resumed
 	exits resumed 0
-	says resumed 'sets the forwarding on node2 again'
+	says resumed 'forwarding.*node2.* removed'
 	same "node2 worker active db node3 manager active edge" places
 	shop_works node2 node3
 	same node2 containers unbound

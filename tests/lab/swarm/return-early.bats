@@ -32,9 +32,9 @@ teardown() { lab_evidence; }
 
 # Starts node2 at the first question, approves the plan with its lock, and refuses the new plan.
 answer() {
-	{ until_ 300 grep -q 'Type the name of the site' "$1" && "$lab" start node2 && until_ 120 no_quorum node2; } >&2
+	{ until_ 300 grep -q 'name of the site' "$1" && "$lab" start node2 && until_ 120 no_quorum node2; } >&2
 	sed -n 's/^site: *//p' "$SITE"
-	until_ 300 eval "sed -n '/These risks are new/,\$p' '$1' | grep -q 'to begin'" >&2
+	until_ 300 eval "sed -n '/risks are new/,\$p' '$1' | grep -q 'to begin'" >&2
 	echo no
 }
 
@@ -47,8 +47,8 @@ answer() {
 	"$lab" mark
 	answer "$screen" | script -qfec "'$QUORATE' run swarm/recover-quorum --site '$SITE' --store sqlite::memory: --attest node2,node3,node4" "$screen" || status=$?
 	((status == 5))
-	grep -q 'cannot lock a majority' "$screen"
-	sed -n '/These risks are new/,/^QUESTION/p' "$screen" | grep 'Remove node2 from the old swarm'
+	grep -q 'lock a majority' "$screen"
+	sed -n '/risks are new/,/^QUESTION/p' "$screen" | grep 'node2.*old swarm'
 	same "" eval '"$lab" changes | sed "/volumes/d"' # the lock is a volume
 }
 
@@ -56,18 +56,13 @@ answer() {
 	LIMIT=900 quorate_as run run swarm/recover-quorum --yes --attest node3,node4 --input survivor=node1 --input managers=1 "${quick[@]}"
 	exits run 0
 	same inactive swarm_of node5 .LocalNodeState
-	says run 'To join node5 again: quorate plan swarm/reset-node'
+	says run 'node5.*quorate plan swarm/reset-node'
 	quorate_as reset run swarm/reset-node --yes --input nodes=node5
-	# An engine that has left without a quorum can keep its ingress network (stdlib/swarm/lib/old_networks.lua).
-	if said reset | grep -q 'Restart the engine of node5'; then
-		"$lab" stop node5
-		"$lab" start node5
-		quorate_as reset resume last --retry --yes
-	fi
+	restart_if_asked reset
 	exits reset 0
 	same "node2 node5" eval "nodes_of node1 'select(.Spec.Role == \"worker\" and .Status.State == \"ready\") | .Description.Hostname' | sort | xargs"
 	same node5 nodes_of node1 'select(.Spec.Labels.zone == "b") | .Description.Hostname'
-	says run 'NEVER start the old disks of node3 and node4'
-	says run 'loses its quorum if any manager fails'
-	says run 'kept +on node1'
+	says run '^NEVER .*node3.*node4'
+	says run 'any manager fails'
+	says run '^ +kept .*node1'
 }

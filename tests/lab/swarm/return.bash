@@ -28,7 +28,11 @@ well_or_loud() {
 		tasks_run web 4
 		;;
 	1 | 6 | 7 | 11)
-		if [[ $(leaders | grep -vc '^none:') -gt 1 ]]; then says run 'two|split|leaders'; else says run 'leader|manager|quorum'; fi
+		if [[ $(leaders | grep -vc '^none:') -gt 1 ]]; then
+			says run 'swarm/merge|two (swarms|groups|leaders)'
+		else
+			says run 'leader|manager|quorum'
+		fi
 		;;
 	*) false ;;
 	esac

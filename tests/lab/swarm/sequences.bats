@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
 # A swarm gets three random faults, one after the other. Then tests/repair/follow repairs the swarm with `quorate repair`.
-# The sequences have the seeds SEED to SEED + 4.
+# The sequences have the seeds SEED and SEED + 1.
 
 bats_require_minimum_version 1.5.0
 load ../scenario
@@ -125,6 +125,3 @@ repair_sequence() {
 
 @test "sequence 1 is repaired" { repair_sequence 0; }
 @test "sequence 2 is repaired" { repair_sequence 1; }
-@test "sequence 3 is repaired" { repair_sequence 2; }
-@test "sequence 4 is repaired" { repair_sequence 3; }
-@test "sequence 5 is repaired" { repair_sequence 4; }

@@ -25,8 +25,15 @@ service() {
 
 has_tasks() { (($(docker_on node1 service ps --no-trunc --format '{{.CurrentState}} {{.Error}}' "$1" | grep -c "$3") >= $2)); }
 update_of() { docker_on node1 service inspect "$1" --format '{{if .UpdateStatus}}{{.UpdateStatus.State}}{{end}}'; }
-flat() { said "$1" | tr -s ' \n' ' '; }
-explains() { flat "$1" | grep -qE -- "$2" || { echo "$1 does not contain: $2"; return 1; }; }
+
+# findings_text [ID]: prints each finding of the last diagnosis in one line, or only those with this ID.
+findings_text() {
+	json_of findings "select(.type == \"finding\" and (.finding | test(\"${1-}\"))) | [.what, .evidence[]?, .advice] | join(\" \")"
+}
+
+# explains ID REGEX
+explains() { findings_text "$1" | grep -E -- "$2" || { echo "no finding $1 has '$2'"; return 1; }; }
+no_finding_has() { ! findings_text | grep -E -- "$1"; }
 
 @test "services and jobs that have finished their work are no fault" {
 	service seed 'echo done' --mode replicated-job
@@ -35,9 +42,9 @@ explains() { flat "$1" | grep -qE -- "$2" || { echo "$1 does not contain: $2"; r
 	until_ 60 has_tasks seed 1 '^Complete'
 	until_ 60 has_tasks everywhere 2 '^Complete'
 	until_ 60 has_tasks init 1 '^Complete'
-	quorate_as finished diagnose
-	exits finished 0
-	run ! explains finished 'seed|everywhere|init [01]/'
+	diagnoses '!swarm.tasks_missing'
+	exits findings 0
+	no_finding_has 'seed|everywhere|init [01]/'
 }
 
 @test "no look at a healthy rolling update finds a fault" {
@@ -49,9 +56,9 @@ explains() { flat "$1" | grep -qE -- "$2" || { echo "$1 does not contain: $2"; r
 		docker_on node1 service update -d --no-resolve-image --update-order "$order" --env-add "ORDER=$order" web >/dev/null
 		until_ 30 same updating update_of web
 		while [[ $(update_of web) = updating ]]; do
-			quorate_as rolling diagnose
-			exits rolling 0
-			! explains rolling 'is being updated: web' >/dev/null || looks=$((looks + 1))
+			diagnoses '!swarm.tasks_missing'
+			exits findings 0
+			! explains swarm.services_changing 'updated: web' >/dev/null || looks=$((looks + 1))
 		done
 		same completed update_of web
 	done
@@ -70,14 +77,14 @@ explains() { flat "$1" | grep -qE -- "$2" || { echo "$1 does not contain: $2"; r
 	until_ 60 has_tasks agent 2 '^Rejected'
 	until_ 60 has_tasks migrate 1 '^Failed'
 	until_ 60 has_tasks full 1 '^New'
-	quorate_as faults diagnose
-	exits faults 1
-	explains faults 'crash loop: loop [01]/1 loop: .*non-zero exit \(3\)'
-	explains faults 'agent 0/2 agent: the path /no/such/path does not exist on node1 and node2'
-	explains faults 'job does not complete: migrate 0/1 migrate: [^:]*: non-zero exit \(4\)'
-	explains faults 'full: the network small has no free address'
-	explains faults 'not have the image shop/typo:1.* web: its update is paused'
-	run ! explains faults 'seed|everywhere|init [01]/'
+	diagnoses swarm.tasks_missing
+	exits findings 1
+	explains swarm.tasks_missing 'crash loop.* loop [01]/1 .*non-zero exit \(3\)'
+	explains swarm.tasks_missing 'agent 0/2 .* /no/such/path .*node1 and node2'
+	explains swarm.tasks_missing 'job.* migrate 0/1 .*non-zero exit \(4\)'
+	explains swarm.tasks_missing 'full: .* small .*10\.77\.0\.0/29'
+	explains swarm.tasks_missing 'web: .*node[12].* shop/typo:1.* web: .*paused'
+	no_finding_has 'seed|everywhere|init [01]/'
 }
 
 @test "no runbook restarts these services" {
@@ -94,18 +101,18 @@ explains() { flat "$1" | grep -qE -- "$2" || { echo "$1 does not contain: $2"; r
 	docker_on node1 service rollback -d web >/dev/null
 	until_ 90 same rollback_completed update_of web
 	until_ 60 tasks_run web 2
-	quorate_as undone diagnose
-	exits undone 0
-	explains undone 'was rolled back: web 2/2'
+	diagnoses swarm.services_changing
+	exits findings 0
+	explains swarm.services_changing 'rolled back.* web 2/2'
 }
 
 @test "a container that cannot start is named with its error, and without a log" {
 	service stranger 'sleep 9999' --user stranger --restart-delay 1s
 	until_ 60 has_tasks stranger 3 '^Failed'
-	quorate_as unstarted diagnose
-	exits unstarted 1
-	explains unstarted 'stranger: its container cannot start on .*unable to find user stranger'
-	run ! explains unstarted 'service logs|crash loop'
+	diagnoses swarm.tasks_missing
+	exits findings 1
+	explains swarm.tasks_missing 'stranger: .*unable to find user stranger'
+	no_finding_has 'service logs|crash loop'
 	docker_on node1 service rm stranger
 }
 
@@ -115,11 +122,11 @@ explains() { flat "$1" | grep -qE -- "$2" || { echo "$1 does not contain: $2"; r
 	service pinned 'sleep 9999' --constraint node.hostname==node2
 	service helper 'sleep 9999' --constraint node.hostname==node2 --mode global
 	until_ 30 has_tasks pinned 1 'no suitable node'
-	quorate_as paused diagnose
-	exits paused 1
-	explains paused 'pinned: no node .* because node2 is paused'
-	explains paused 'helper: it runs on no node, because node2 is paused'
-	read -ra words < <(flat paused | grep -oE 'node update --availability active [a-z0-9]+')
+	diagnoses swarm.tasks_missing
+	exits findings 1
+	explains swarm.tasks_missing 'pinned: .*node2 is paused'
+	explains swarm.tasks_missing 'helper: .*node2 is paused'
+	read -ra words < <(findings_text | grep -oE 'node update --availability active [a-z0-9]+')
 	docker_on node1 "${words[@]}"
 	until_ 60 tasks_run pinned 1
 	until_ 60 tasks_run helper 1
@@ -133,10 +140,10 @@ explains() { flat "$1" | grep -qE -- "$2" || { echo "$1 does not contain: $2"; r
 	"$lab" kill node2
 	"$lab" start node2
 	until_ 90 has_tasks gateway 2 'network .* exists'
-	quorate_as stale diagnose
-	exits stale 1
-	explains stale 'a stale copy of the network edge is left on node2'
-	explains stale 'docker service update --network-add NETWORK --network-rm edge gateway'
+	diagnoses swarm.tasks_missing
+	exits findings 1
+	explains swarm.tasks_missing 'gateway: .* edge .*node2'
+	explains swarm.tasks_missing 'docker service update --network-add NETWORK --network-rm edge gateway'
 	docker_on node1 network create --scope swarm -d bridge edge2 >/dev/null
 	docker_on node1 service update -d --no-resolve-image --network-add edge2 --network-rm edge gateway >/dev/null
 	until_ 60 tasks_run gateway 1

@@ -142,6 +142,8 @@ mixed_swarm() {
 	create_services
 }
 
+release_of() { engine_get "$1" /version | jq -r .Version; }
+
 # restart_through_node2 NAME: restarts the tasks of both services while quorate reaches only node2.
 restart_through_node2() {
 	grep -v '^  node1:' "$QUORATE_LAB/site.yaml" >"$QUORATE_LAB/node2.yaml"
@@ -160,7 +162,8 @@ restart_through_node2() {
 	mixed_swarm newer older
 	restart_through_node2 refused
 	exits refused 1
-	says refused 'node2 runs Docker Engine .*, and the leader node1 runs'
+	step_ended idle failed
+	names refused "$(release_of node2)" "$(release_of node1)"
 	same "" services_changed
 	quorate_as leader run swarm/rebalance --yes --input services=idle,web --accept-risk swarm.local_volume
 	exits leader 0

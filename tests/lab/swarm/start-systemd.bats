@@ -28,9 +28,8 @@ on() { "$lab" on node1 "$@"; }
 	on "echo 'DOCKER_OPTS=\"--data-root=/srv/engine -s vfs -b none --iptables=false --ip-forward=false\"' >>/etc/default/docker"
 	on "systemctl unmask docker.socket docker containerd && systemctl start docker && docker swarm init --advertise-addr $address"
 	on 'echo x | docker secret create kept - && systemctl mask --now docker.socket docker'
-	quorate_as masked run swarm/start --input nodes=node1 --yes
-	exits masked 4
-	says masked 'is masked'
+	refuses can-start swarm/start --input nodes=node1
+	names refusal ' masked'
 	on ': >/srv/engine/swarm/state.json; systemctl unmask docker.socket docker; ! systemctl start docker'
 	until_ 60 on systemctl is-failed docker.socket
 	quorate_as found diagnose

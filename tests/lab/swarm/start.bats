@@ -38,7 +38,7 @@ try_start() { "$lab" ssh "$1" systemctl start docker && until_ 60 grep -qE "$2" 
 	says found '^NEXT +quorate plan swarm/start'
 	says_not found 'swarm init|restore|recover-quorum'
 	quorate_start killed run swarm/start --yes
-	once killed 200 says killed 'node2: the damaged'
+	once killed 200 says killed 'node2: .*swarm.quorate-damaged-'
 	slay killed all
 	quorate_as resumed resume last --yes
 	exits resumed 0
@@ -75,7 +75,7 @@ try_start() { "$lab" ssh "$1" systemctl start docker && until_ 60 grep -qE "$2" 
 	echo '{"live-restore": true}' >"$QUORATE_LAB/node3/etc/daemon.json"
 	quorate_as check check --live
 	exits check 1
-	says check 'node3 would fail at its next start'
+	says check 'node3 .*next start'
 	quorate_as backup run swarm/backup --input node=node3 --input "file=$BATS_TEST_TMPDIR/swarm.tar.gz" --yes
 	exits backup 4
 	says backup live-restore
@@ -86,9 +86,8 @@ try_start() { "$lab" ssh "$1" systemctl start docker && until_ 60 grep -qE "$2" 
 	"$lab" stop node2 node3
 	timeout 90 "$lab" docker node1 swarm init --force-new-cluster --advertise-addr "10.99.$QUORATE_LAB_NET.1"
 	until_ 60 same 1 jq length "$(folder node1)/state.json"
-	quorate_as refused run swarm/start --input nodes=node2 --yes
-	exits refused 4
-	says refused 'the leader does not list'
+	refuses can-start swarm/start --input nodes=node2
+	names refusal "$(folder node2)" 'second swarm'
 	"$lab" stop node1
 	quorate_as started run swarm/start --yes
 	same node1 managing
@@ -101,11 +100,10 @@ try_start() { "$lab" ssh "$1" systemctl start docker && until_ 60 grep -qE "$2" 
 	lab_up 3 --ssh
 	for node in node2 node3; do "$lab" ssh $node 'kill -STOP $(pidof dockerd)'; done
 	until_ 90 no_quorum node1
-	quorate_as found diagnose
+	quorate_as found diagnose -o json
 	quorate_as refused run swarm/recover-quorum --attest node2,node3 --yes
 	for node in node2 node3; do "$lab" ssh $node 'kill -CONT $(pidof dockerd)'; done
-	says found '^FAULT +dockerd runs on node2 and node3'
-	says found 'swarm/restart'
+	json_of found 'select(.finding == "swarm.engine_hangs" and .severity == "fault") | tojson' | grep 'node2.*node3.*swarm/restart'
 	exits refused 4
 }
 
@@ -130,7 +128,7 @@ try_start() { "$lab" ssh "$1" systemctl start docker && until_ 60 grep -qE "$2" 
 	try_start node1 'no space left'
 	sleep 5
 	quorate_as found diagnose
-	says found '^NEXT +Free at least 130 MiB'
+	says found '^NEXT .* 130 MiB'
 	"$lab" ssh node1 rm /run/small/huge.log
 	quorate_as repair repair --yes
 	exits repair 0
@@ -139,5 +137,5 @@ try_start() { "$lab" ssh "$1" systemctl start docker && until_ 60 grep -qE "$2" 
 	echo "steps: [{ uses: swarm.copy_directory, with: { node: node1, root: $data } }]" >"$QUORATE_LAB/copy.yaml"
 	quorate_as copy run "$QUORATE_LAB/copy.yaml" --yes
 	exits copy 1
-	says copy 'no room for a copy'
+	says copy 'node1 .*/swarm.* [0-9]+ MiB'
 }

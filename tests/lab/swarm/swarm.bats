@@ -42,7 +42,7 @@ one_has_ended() { quorate_ended ann || quorate_ended ben; }
 	until_ 60 one_has_ended
 	if quorate_ended ann; then loser=ann winner=ben; else loser=ben winner=ann; fi
 	exits "$loser" 8
-	says "$loser" 'another run holds the lock'
+	says "$loser" '[0-9]{8}-[0-9]{6}-[0-9a-f]+ .*node1' # the run that holds the lock, and its engine
 	echo "$winner" >"$BATS_FILE_TMPDIR/winner"
 }
 

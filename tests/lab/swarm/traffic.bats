@@ -25,7 +25,6 @@ teardown() {
 	lab_evidence
 }
 
-explains() { said "$1" | tr -s ' \n' ' ' | grep -qF -- "$2"; }
 count_tasks() { docker_on node1 service ps -f desired-state=running --format '{{.CurrentState}}' "$@" | grep -c ^Running; }
 in_task() { docker_on "$1" exec "$(docker_on "$1" ps -qf name=web)" busybox "${@:2}"; }
 reaches_machine() { in_task "$1" sh -c "echo | busybox timeout 4 busybox nc 10.99.$QUORATE_LAB_NET.$2 22" | grep -q SSH; }
@@ -69,7 +68,7 @@ approve() { quorate_as approved repair --approve "$(said "$1" | grep -om 1 'swar
 	run ! reaches_machine node2 3
 	quorate_as asked repair --yes
 	exits asked 5
-	explains asked "Docker's rules are missing in iptables on node1 and node2"
+	names asked 'iptables on node1 and node2'
 	approve asked
 	exits approved 0
 	same 4 count_tasks web front
@@ -97,9 +96,9 @@ approve() { quorate_as approved repair --approve "$(said "$1" | grep -om 1 'swar
 
 @test "a closed port of the overlay traffic is found in the ingress network, too" {
 	"$lab" ssh node3 iptables -I INPUT -p udp --dport 4789 -j DROP
-	quorate_as split diagnose
+	quorate_as split diagnose -o json
 	"$lab" ssh node3 iptables -D INPUT 1
-	explains split 'do not reach each other in back and ingress'
+	json_of split 'select(.finding == "swarm.overlay_split").evidence[]' | grep 'node3.* back and ingress'
 }
 
 @test "a small MTU is measured, and the advice repairs a stack, a service and the ingress network" {
@@ -114,9 +113,7 @@ approve() { quorate_as approved repair --approve "$(said "$1" | grep -om 1 'swar
 	run ! loads_page
 	quorate_as small repair
 	exits small 1
-	explains small 'the MTU between the machines is only 1400'
-	explains small 'Replace back and shop_back.'
-	explains small 'Replace ingress,'
+	names small com.docker.network.driver.mtu=1400 'back and shop_back' --ingress
 
 	deploy_shop '{ driver: overlay, name: shop_small, driver_opts: { com.docker.network.driver.mtu: "1400" } }'
 	docker_on node1 network create -d overlay --opt com.docker.network.driver.mtu=1400 small
@@ -144,13 +141,13 @@ approve() { quorate_as approved repair --approve "$(said "$1" | grep -om 1 'swar
 	docker_on node1 swarm unlock-key -q >"$BATS_TEST_TMPDIR/key"
 	docker_on node1 swarm unlock-key -q --rotate >"$BATS_TEST_TMPDIR/new-key"
 	reload_firewall node1
-	quorate_as keyless run swarm/restart --yes
-	explains keyless 'The swarm is autolocked'
+	refuses key-available swarm/restart
 	quorate_as wrong run swarm/restart --yes --input "key_file=$BATS_TEST_TMPDIR/key"
-	explains wrong 'does not have the unlock key'
+	exits wrong 4
+	names wrong "$BATS_TEST_TMPDIR/key" 'unlock-key -q'
 	run ! reaches_machine node1 2
 	quorate_as asked repair --input "key_file=$BATS_TEST_TMPDIR/new-key"
-	explains asked 'THE SWARM HAS NO QUORUM until node1 is back'
+	names asked 'HAS NO QUORUM'
 	approve asked --input "key_file=$BATS_TEST_TMPDIR/new-key"
 	exits approved 0
 	reaches_machine node1 2

@@ -18,6 +18,9 @@ setup() {
 }
 teardown() { lab_evidence; }
 
+# The line of the log with which quorate begins to confirm the loss of the quorum.
+before_force='autolocked.rebuild .* 30 s'
+
 key_file() { echo "$QUORATE_LAB/node3/data/swarm/certificates/swarm-node.key"; }
 is_decrypted() { [[ -L $(key_file) ]]; }
 is_locked() { [[ $(swarm_of node3 .LocalNodeState) = locked ]]; }
@@ -56,7 +59,7 @@ is_recovered() {
 	echo SWMKEY-1-AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA >"$QUORATE_LAB/wrong"
 	quorate_as wrong run swarm/recover-quorum --yes "${alone[@]}" --input key_file="$QUORATE_LAB/wrong"
 	exits wrong 4
-	says wrong 'does not unlock node3'
+	names wrong "$QUORATE_LAB/wrong" 'unlock-key -q'
 	sed -i 's/^kek-version/raft-dek-pending: AAAA\n&/' "$(key_file)"
 	quorate_as format run swarm/recover-quorum --yes "${alone[@]}" "${key[@]}"
 	sed -i '/^raft-dek-pending/d' "$(key_file)"
@@ -69,14 +72,14 @@ is_recovered() {
 @test "after a failure, the manager is locked again" {
 	quorate_as failed run swarm/recover-quorum --yes "${alone[@]}" "${key[@]}" --input 'data_path_addr={node3: missing0}'
 	exits failed 1
-	says failed 'ok +autolocked.decrypt'
+	step_ended autolocked.decrypt ok
 	key_is_safe
 	is_locked
 }
 
 @test "after Ctrl-C, the manager is locked again, and resume recovers the swarm" {
 	quorate_start stopped run swarm/recover-quorum --yes "${alone[@]}" "${key[@]}"
-	once stopped 120 says stopped 'making sure for'
+	once stopped 120 says stopped "$before_force"
 	is_decrypted
 	has_no_plain_key node3
 	kill -INT "$(pgrep -P "$(<"$BATS_FILE_TMPDIR/stopped.pid")")"
@@ -93,8 +96,8 @@ is_recovered() {
 @test "the recovery survives kill -9 at five random points" {
 	local i=0 point command=(run swarm/recover-quorum "${alone[@]}" "${key[@]}") how=(alone all)
 	lose_quorum
-	for point in 'restarting the engine:9000' 'start +autolocked.decrypt:9000' 'not confirmed yet|making sure for:9000' \
-		' forcing$:600' 'the cleanup begins|start +calm:300'; do
+	for point in 'restarting the engine:9000' 'start +autolocked.decrypt:9000' "not confirmed|$before_force:9000" \
+		' forcing$:600' 'cleanup begins|start +calm:300'; do
 		quorate_start "part$((++i))" "${command[@]}" --yes -v
 		once "part$i" 300 says "part$i" "${point%:*}"
 		until_ 20 past $((${EPOCHREALTIME/./} + 1000 * $(roll "delay $i" "${point##*:}")))
@@ -112,7 +115,7 @@ is_recovered() {
 @test "the recovery survives a power cut of the manager while its key is decrypted" {
 	lose_quorum
 	quorate_start cut run swarm/recover-quorum --yes "${alone[@]}" "${key[@]}"
-	once cut 120 says cut 'making sure for'
+	once cut 120 says cut "$before_force"
 	slay cut all
 	"$lab" kill node3
 	has_no_plain_key node3
@@ -138,7 +141,7 @@ is_recovered() {
 	echo SWMKEY-1-AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA >"$QUORATE_LAB/wrong"
 	quorate_as wrong run swarm/restore --yes "${file[@]}" "${alone[@]}" --input key_file="$QUORATE_LAB/wrong"
 	exits wrong 4
-	says wrong 'does not unlock the backup'
+	names wrong "$QUORATE_LAB/wrong" "$QUORATE_LAB/swarm.tgz" 'unlock-key -q'
 	quorate_as restore run swarm/restore --yes "${file[@]}" "${alone[@]}" "${key[@]}"
 	exits restore 0
 	is_recovered

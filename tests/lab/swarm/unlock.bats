@@ -55,7 +55,7 @@ key_hidden() {
 	echo SWMKEY-1-AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA >"$BATS_FILE_TMPDIR/wrong"
 	quorate_as wrong run swarm/unlock --yes --input key_file="$BATS_FILE_TMPDIR/wrong"
 	exits wrong 1
-	says wrong 'node1 is still locked'
+	names wrong 'POST /swarm/unlock' key_file=FILE
 	locked node1
 	locked node2
 }

@@ -37,8 +37,7 @@ have_moved() {
 	until_ 90 no_quorum node1
 	quorate_as rebuild plan swarm/rebuild
 	exits rebuild 4
-	quorate_as found diagnose
-	says found 'advertised addresses of the managers are unreachable'
+	diagnoses swarm.unreachable_address
 	quorate_as repair repair --approve swarm/change-address
 	exits repair 0
 	have_moved node1 node2 node3 node4
@@ -53,9 +52,10 @@ have_moved() {
 	replace node2
 	break_network node1 node2
 	until_ 90 no_quorum node1
-	quorate_as plan plan swarm/recover-quorum --attest node3
+	quorate_as plan plan swarm/recover-quorum --attest node3 -o json
 	exits plan 0
-	says_not plan '^ +[0-9.]+ join '
+	has_ids action "$(json_of plan 'select(.type == "plan").lines[] | select(.will == "run").uses')" \
+		swarm.force_new_cluster '!swarm.join'
 	quorate_as repair repair --approve swarm/recover-quorum --approve swarm/change-address --attest node3 --input replacements=1s
 	exits repair 0
 	have_moved node1 node2
