@@ -42,7 +42,7 @@ teardown() { lab_evidence; }
 
 # A run that ends while an engine is stopped cannot release its lock on this engine. The output names the run for
 # `quorate unlock`.
-unlock_later() { left=$(said act | sed -n 's/.*To remove it later: quorate unlock \([^ ]*\).*/\1/p'); }
+unlock_later() { left=$(said act | sed -n 's/.*quorate unlock \([0-9][^ ]*\).*/\1/p' | tail -n 1); }
 unlock_now() {
 	quorate_as unlock unlock "$left" --yes
 	exits unlock 0
@@ -91,7 +91,7 @@ unlock_now() {
 	tar -C "$work/backup" -cf "$work/locked.tar" swarm
 	rm -rf "$root"/swarm.quorate-*
 	act 4 swarm.unpack "${with[@]}" "key_file=$work/wrong-key"
-	says act 'does not unlock'
+	names act "$work/wrong-key" 'docker swarm unlock-key -q'
 	same "$root/swarm" echo "$root"/swarm*
 	act 0 swarm.unpack "${with[@]}" "key_file=$work/unlock-key"
 	diff -r "$work/backup/swarm" "$root"/swarm.quorate-*
@@ -111,7 +111,7 @@ key_traces() {
 	until_ 30 same locked swarm_of node3 .LocalNodeState
 	cp "$key" "$work/encrypted.key"
 	act 4 swarm.decrypt_key "${with[@]}" "key_file=$work/wrong-key"
-	says act 'does not unlock node3'
+	names act "$work/wrong-key" node3 'docker swarm unlock-key -q'
 	same end key_traces
 	act 0 swarm.decrypt_key "${with[@]}" "key_file=$work/unlock-key"
 	same true swarm_of node3 .ControlAvailable
@@ -160,10 +160,10 @@ tear_log() {
 	cp -a "$root/swarm" "$root/saved"
 	saved=$(log_file | sed 's,/swarm/raft/,/saved/raft/,')
 	act 1 swarm.check_log "${with[@]}" "error='${error/offset($offset)/offset($((offset + 8)))}'"
-	says act 'is not the record that the error names'
+	names act "offset $((offset + 8)) of $(log_file)"
 	act 0 swarm.check_log "${with[@]}" "error='$error'"
 	act 1 swarm.cut_log "${with[@]}" "error='$error'" "copy=$root/missing"
-	says act 'found no readable log file'
+	names act "$root/missing/raft/wal-v3-encrypted"
 	cmp "$saved" "$(log_file)"
 	act 0 swarm.cut_log "${with[@]}" "error='$error'" "copy=$root/saved"
 	cmp <(head -c "$offset" "$saved") "$(log_file)"

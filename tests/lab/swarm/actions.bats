@@ -65,15 +65,15 @@ ended() {
 
 @test "docker.run reports a failed command, a used name and a missing image" {
 	act 1 docker.run node=node1 image=lab/hello argv='[sh, -c, "echo broken >&2; exit 3"]'
-	says act 'exit status 3: broken'
+	names act '3: broken'
 	same "" docker_on node1 ps -aq --filter ancestor=lab/hello
 	docker_on node1 create --name taken lab/hello
 	act 1 docker.run node=node1 image=lab/hello name=taken
-	says act "container called 'taken' already"
+	names act 'docker rm -f taken'
 	same taken docker_on node1 ps -a --filter ancestor=lab/hello --format '{{.Names}}'
 	docker_on node1 rm taken
 	act 1 docker.run node=node2 image=lab/hello
-	says act 'does not have the image lab/hello'
+	names act lab/hello 'docker load -i'
 	same "" docker_on node2 image ls -q lab/hello
 }
 
@@ -86,7 +86,7 @@ ended() {
 @test "docker.load loads an image from a file" {
 	docker_on node1 save -o "$work/hello.tar" lab/hello
 	act 1 docker.load node=node4 "file=$work/hello.tar" image=lab/other
-	says act 'The file has lab/hello:latest'
+	names act lab/hello:latest 'docker save -o FILE lab/other'
 	docker_on node4 image rm lab/hello
 	act 0 docker.load node=node4 "file=$work/hello.tar" image=lab/hello
 	docker_on node4 image inspect lab/hello
@@ -174,7 +174,7 @@ ended() {
 	docker_on node5 swarm init --advertise-addr "$address"
 	"$lab" mark
 	act 1 merge.compare keep=node1 other=node2
-	says act 'they are in one swarm'
+	names act 'same leader'
 	act 0 merge.compare keep=node1 other=node5
 	same "" eval '"$lab" changes | grep -E "/(swarm|nodes|services)"'
 	act 5 swarm.remove_node "node_id=$id" may_return=true via=node1
@@ -292,7 +292,7 @@ replicas_on() { docker_on "$1" ps -a --filter name=dtr-rethinkdb --format '{{.Na
 	same 0.0.0.0:8443 eval 'docker_on node5 port dtr-nginx-000000000005 443 | head -n 1'
 	echo layer >"$QUORATE_LAB/node5/data/volumes/dtr-registry-000000000005/_data/layer"
 	act 1 dtr.remove "existing_replica=$key" "replicas=['000000000005']" protect_images=true
-	says act 'quorate removed no replica'
+	names act dtr-registry-000000000005 dtr/repair-replicas
 	same "000000000004 000000000005" replicas
 	act 0 dtr.remove "existing_replica=$key" "replicas=['000000000005']" nodes='[node5]' protect_images=false \
 		"${dtr[@]}" "${extra[@]}"
@@ -339,7 +339,7 @@ ucp_volumes() { docker_on "$1" volume ls -q | grep '^ucp-' | sort; }
 	id=$(id_of node3)
 	before=$(ucp_volumes node3)
 	act 1 ucp.delete_databases node=node3
-	says act 'could not confirm that this node has left'
+	says act 'node3: .*not confirm'
 	# Without ucp-proxy, the stand-in cannot remove the databases from the demoted manager.
 	docker_on node3 pause ucp-proxy
 	docker_on node1 node demote "$id"
@@ -368,7 +368,7 @@ ucp_volumes() { docker_on "$1" volume ls -q | grep '^ucp-' | sort; }
 	act 0 swarm.force_new_cluster node=node1 --attest node2,node3
 	same node1 reachable_managers
 	act 1 swarm.force_new_cluster node=node1 "${all[@]}" --attest node2,node3
-	says act 'names a leader, so no new cluster is forced'
+	names act 'node1 names a leader'
 	replace node2
 	until_ 30 docker_on node2 swarm join --token "$(docker_on node1 swarm join-token -q manager)" "10.99.$QUORATE_LAB_NET.1:2377"
 	until_ 30 same "node1 node2" eval 'reachable_managers | xargs'

@@ -29,10 +29,9 @@ remove_first_manager() {
 }
 
 @test "diagnose suggests more managers, and the plan changes nothing" {
-	quorate_as diagnose diagnose
-	exits diagnose 0
-	says diagnose 'only one manager'
-	says diagnose 'quorate plan swarm/add-managers'
+	diagnoses swarm.even_managers
+	exits findings 0
+	same swarm/add-managers json_of findings 'select(.finding == "swarm.even_managers").runbook'
 	quorate_as plan plan swarm/add-managers
 	exits plan 0
 	same "" "$lab" changes
@@ -42,7 +41,8 @@ remove_first_manager() {
 	rest_depends
 	quorate_as run run swarm/add-managers --yes --input nodes=node1,node3
 	exits run 0
-	says_not run 'differs from the prediction'
+	# A note names each part of the state that differs from the prediction.
+	same "" last_run 'select(.type == "note").text | select(test("state[.]swarm[^ ]*: "))'
 	same "node1 node2 node3" eval 'reachable_managers | xargs'
 	one_leader
 	same "" ghosts
@@ -68,12 +68,8 @@ remove_first_manager() {
 	same "" half_managers
 }
 
-@test "without enough machines for five managers, the run is refused" {
-	"$lab" mark
-	quorate_as five run swarm/add-managers --yes
-	exits five 4
-	says five 'need 2 more machines'
-	same "" "$lab" changes
+@test "without enough machines for five managers, the plan is refused" {
+	refuses enough-machines swarm/add-managers
 }
 
 @test "the new quorum survives the loss of the first manager" {

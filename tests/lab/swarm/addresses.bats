@@ -27,6 +27,8 @@ addresses() {
 	done
 }
 
+forcings() { "$lab" changes | grep 'POST .*/swarm/init'; }
+
 wanted() {
 	local n
 	for n in 1 2 3 5; do echo "node$n 2400 10.99.$QUORATE_LAB_NET.$n:2400 10.98.$QUORATE_LAB_NET.$n"; done
@@ -41,7 +43,9 @@ wanted() {
 	replace node2
 	quorate_end run
 	exits run 0
-	says_not run 'differs from the prediction'
+	# A note names each part of the state that differs from the prediction.
+	same "" last_run 'select(.type == "note").text | select(test("state[.]swarm[^ ]*: "))'
+	same 1 count forcings
 	one_leader
 	same $'node1\nnode2\nnode3' reachable_managers
 }

@@ -26,8 +26,7 @@ teardown() { lab_evidence; }
 	done
 	exits run 4
 	same "" "$lab" changes
-	says run 'autolock'
-	says run 'unlock'
+	names run 'plan swarm/recover-quorum' key_file=FILE
 	[[ $(raft_state node1) = 'active true'* ]]
 }
 
@@ -40,7 +39,7 @@ teardown() { lab_evidence; }
 	quorate_as unknown run swarm/recover-quorum --yes --attest node1,node3 "${quick[@]}"
 	exits unknown 4
 	same "" "$lab" changes
-	says unknown 'autolock'
+	names unknown autolock=off
 	quorate_as told plan swarm/recover-quorum -v --input autolock=off "${quick[@]}"
 	exits told 0
 	says told 'force.*node2'

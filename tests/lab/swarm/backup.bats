@@ -93,7 +93,7 @@ teardown() { lab_evidence; }
 	docker_on node3 secret rm pw
 	quorate_as without run swarm/recreate-objects --yes --input file=objects.json --input secrets="$home"
 	exits without 1
-	says without 'does not have these secrets.*: pw'
+	says without 'secrets.*: pw'
 	mkdir -p "$home/secrets"
 	echo very-secret >"$home/secrets/pw"
 	quorate_as with run swarm/recreate-objects --yes --input file=objects.json --input secrets="$home/secrets"

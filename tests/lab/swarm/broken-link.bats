@@ -24,6 +24,8 @@ unchanged() {
 	exits "$1" "$2"
 }
 
+endpoint_of() { echo "$1 (10.99.$QUORATE_LAB_NET.${1#node}:2377)"; }
+
 # Waits until all nodes and tasks are back. After that, `diagnose` must find no problem. A repaired link can cause an
 # election, and `diagnose` then asks the operator to wait a minute.
 well() {
@@ -38,14 +40,14 @@ well() {
 	"$lab" sever node1 node2
 	until_ 60 no_quorum node1
 	until_ 60 no_quorum node2
-	unchanged diagnose 1 diagnose
-	# `diagnose` wraps its lines.
-	said diagnose | tr -s ' \n' ' ' | grep -E 'cannot reach each other\. .*Repair the network between node1 [^ ]+ and node2'
-	# A forced cluster is only the last resort, for the time after the other manager is switched off.
-	said diagnose | tr -s ' \n' ' ' | sed -E 's/except node[12], and keep them off\. Then: quorate plan [^ ]+//' |
-		{ ! grep 'plan swarm/recover-quorum'; }
+	diagnoses swarm.no_quorum
+	exits findings 1
+	json_of findings 'select(.finding == "swarm.no_quorum").advice' | grep -F "$(endpoint_of node1)" |
+		grep -F "$(endpoint_of node2)"
+	# The last resort is swarm/rebuild, not swarm/recover-quorum.
+	same swarm/rebuild json_of findings 'select(.finding == "swarm.no_quorum") | .runbook // .refused'
 	unchanged recover 4 run swarm/recover-quorum --yes --attest node1,node2 "${quick[@]}"
-	says recover 'Repair the network between node1 .*node2'
+	names recover "$(endpoint_of node1)" "$(endpoint_of node2)" swarm/rebuild
 	unchanged force 4 run swarm/recover-quorum --yes --input survivor=node1 --attest node2 "${quick[@]}"
 	unchanged backup 4 run swarm/backup --yes --input file=x.tgz
 	unchanged rebalance 4 run swarm/rebalance --yes --input services=web
@@ -68,7 +70,7 @@ well() {
 	"$lab" sever "$leader" "$other"
 	until_ 60 same unreachable nodes_of "$leader" "select(.Description.Hostname == \"$other\") | .ManagerStatus.Reachability"
 	unchanged recover 4 run swarm/recover-quorum --yes --attest "$other" "${quick[@]}"
-	says recover "repair the network between $leader and $other"
+	names recover "$leader and $(endpoint_of "$other")"
 	"$lab" heal "$other"
 	until_ 60 same "node1 node2 node3" eval 'reachable_managers | xargs'
 	well

@@ -31,30 +31,20 @@ teardown() { lab_evidence; }
 	one_leader
 }
 
-@test "a manager whose certificate has expired joins again" {
-	expire node3 >"$BATS_FILE_TMPDIR/expire" 2>&1
-	until_ 30 expired node3
-	until_ 60 same down docker_on node1 node inspect node3 --format '{{.Status.State}}'
-	quorate_as diagnose diagnose
-	exits diagnose 1
-	says diagnose 'quorate plan swarm/renew-certificates'
-	quorate_as again run swarm/renew-certificates --yes
-	exits again 0
-	nothing_left_for swarm/renew-certificates
-	cli_shows "node1 node2 node3" node4
-	until_ 30 one_leader
-	openssl x509 -noout -checkend 0 -in "$(certificate node3)"
-}
-
 @test "an expired node joins again and all certificates are renewed, although quorate is killed three times" {
 	local before
 	expire node3 >"$BATS_FILE_TMPDIR/expire" 2>&1
 	until_ 30 expired node3
 	until_ 60 same down docker_on node1 node inspect node3 --format '{{.Status.State}}'
+	diagnoses swarm.certificate
+	exits findings 1
+	same swarm/renew-certificates json_of findings 'select(.finding == "swarm.certificate").runbook'
 	before=$(serials node{1..4})
 	run_killed swarm/renew-certificates --input rotate=true
 	exits killed 0
 	nothing_left_for swarm/renew-certificates
 	cli_shows "node1 node2 node3" node4
 	same "" comm -12 <(echo "$before") <(serials node{1..4})
+	until_ 30 one_leader
+	openssl x509 -noout -checkend 0 -in "$(certificate node3)"
 }

@@ -91,8 +91,7 @@ label_of() { nodes_of "$(voice)" "select(.Description.Hostname == \"$1\") | .Spe
 	docker_on node4 swarm leave
 	docker_on node4 swarm join --token "$(docker_on node1 swarm join-token -q manager)" "$(new_address node1):2377"
 	until_ 30 same "node1 node2 node3 node4" eval 'reachable_managers | xargs'
-	quorate_as well diagnose
-	says_not well 'advertises'
+	diagnoses '!swarm.wrong_address'
 }
 
 @test "a single manager keeps its state, and its worker finds it again, although quorate is killed three times" {

@@ -33,9 +33,8 @@ hosts() { nodes_of node1 .Description.Hostname | sort | xargs; }
 @test "diagnose suggests to delete the old record, and the plan shows its labels" {
 	rest_depends
 	same "node1 node2 node2 node3" hosts
-	quorate_as diagnose diagnose
-	says diagnose 'An old record of node2 is left'
-	says diagnose 'quorate plan swarm/clean-nodes'
+	diagnoses swarm.stale_record
+	same swarm/clean-nodes json_of findings 'select(.finding == "swarm.stale_record" and (.what | contains("node2"))).runbook'
 	quorate_as plan plan swarm/clean-nodes
 	exits plan 0
 	says plan 'zone=b'
@@ -46,15 +45,15 @@ hosts() { nodes_of node1 .Description.Hostname | sort | xargs; }
 	rest_depends
 	quorate_as run run swarm/clean-nodes --yes
 	exits run 0
-	says_not run 'differs from the prediction'
+	# A note names each part of the state that differs from the prediction.
+	same "" last_run 'select(.type == "note").text | select(test("state[.]swarm[^ ]*: "))'
 	same "node1 node2 node3" hosts
 	same "$(swarm_of node2 .NodeID)" nodes_of node1 'select(.Description.Hostname == "node2") | .ID'
 }
 
 @test "the record of a node that could return stays" {
-	quorate_as refused run swarm/clean-nodes --yes
-	exits refused 4
-	says refused 'clean-nodes --attest node3|could return: node3'
+	refuses nothing-to-delete swarm/clean-nodes
+	names refusal '--attest node3'
 	same "node1 node2 node3" hosts
 }
 

@@ -17,11 +17,11 @@ setup() {
 }
 teardown() { lab_evidence; }
 
-flat() { said "$1" | tr -s ' \n' ' '; }
-explains() { flat "$1" | grep -E -- "$2"; }
+# finding_has ID FILTER REGEX: applies a jq filter to this finding of the last diagnosis. The result must match.
+finding_has() { json_of findings "select(.finding == \"$1\") | $2" | grep -E -- "$3"; }
 create() { docker_on node1 service create -d --no-resolve-image "$@"; }
 in_db() { docker_on "$1" exec "$(docker_on "$1" ps -qf name=db)" sh -c "$2"; }
-has_no_fault() { quorate_as after diagnose && exits after 0; }
+has_no_fault() { diagnoses "$@" && exits findings 0; }
 
 @test "a service that can leave its volume is a risk, and the advice brings it back to its data" {
 	docker_on node1 node update --availability drain node3
@@ -30,7 +30,7 @@ has_no_fault() { quorate_as after diagnose && exits after 0; }
 	docker_on node1 service update -q --constraint-rm node.hostname==node2 db
 	until_ 60 in_db node2 true
 	quorate_as risk check --live
-	explains risk 'db can move to another node.*--accept-risk volume-db'
+	names risk '--accept-risk volume-db'
 	quorate_as accepted check --live --accept-risk volume-db
 	exits accepted 0
 	docker_on node1 node update --availability drain node2
@@ -38,12 +38,13 @@ has_no_fault() { quorate_as after diagnose && exits after 0; }
 	docker_on node1 node update --availability active node2
 	quorate_as moved repair
 	exits moved 1
-	explains moved 'db has moved to node1 without its data.*node2 has the unused volume orders'
+	diagnoses swarm.volume_left
+	finding_has swarm.volume_left '"\(.severity) \(.what) \(.evidence)"' '^fault db .*node1.*node2.*orders'
+	# The first command of the advice moves the service back.
 	# shellcheck disable=SC2016,SC2046
-	docker_on node1 $(flat moved | sed -E 's/.*move it back: `docker ([^`]*)`.*/\1/')
+	docker_on node1 $(finding_has swarm.volume_left .advice . | grep -oP '`docker \K[^`]*' | head -n 1)
 	until_ 60 same 42 in_db node2 'cat /data/orders'
-	until_ 30 has_no_fault
-	says_not after volume
+	until_ 30 has_no_fault '!swarm.volume_left' '!swarm.volume_can_move'
 }
 
 @test "a replica that has ended with status 0 beside a running one is a fault" {
@@ -52,9 +53,9 @@ has_no_fault() { quorate_as after diagnose && exits after 0; }
 	until_ 60 same 2/2 docker_on node1 service ls -f name=api --format '{{.Replicas}}'
 	docker_on node1 kill -s TERM "$(docker_on node1 ps -qf name=api.1)"
 	until_ 60 same 1/2 docker_on node1 service ls -f name=api --format '{{.Replicas}}'
-	quorate_as ended diagnose
-	exits ended 1
-	explains ended 'api 1/2.*--restart-condition any api'
+	diagnoses swarm.tasks_missing
+	exits findings 1
+	finding_has swarm.tasks_missing tojson 'api 1/2.*--restart-condition any api'
 	docker_on node1 service rm api
 }
 
@@ -73,7 +74,9 @@ fill_disk() {
 		(while cat /dev/zero >>huge.log; [ ! -e stop ]; do sleep 0.1; done; rm huge.log) </dev/null >/dev/null 2>&1 &'
 	until_ 20 "$lab" ssh "$1" 'df /run/small | grep -w 0'
 }
-names_disks() { quorate_as full diagnose && explains full "$1"; }
+finds_full_disks() {
+	diagnoses swarm.no_quorum swarm.engine_failing && finding_has swarm.engine_failing .what 'node2.*full.*node3'
+}
 
 @test "managers with full disks are neither replaced nor forced, and free space repairs them" {
 	use_small_disk node2
@@ -82,10 +85,10 @@ names_disks() { quorate_as full diagnose && explains full "$1"; }
 	fill_disk node2
 	fill_disk node3
 	head -c 450000 /dev/urandom | timeout 10 "$lab" docker node1 config create large - || true
-	until_ 40 names_disks 'no quorum.*node2 does not work in the swarm, because its disk is full. node3'
-	says_not full 'quorate plan swarm/(recover-quorum|rebuild|restore)|swarm init'
-	quorate_as forced plan swarm/recover-quorum
-	exits forced 4
+	until_ 40 finds_full_disks
+	same "" json_of findings 'select(.type == "finding") | tojson |
+		select(test("quorate plan swarm/(recover-quorum|rebuild|restore)|swarm init"))'
+	refuses obstacle swarm/recover-quorum
 	for node in node2 node3; do "$lab" ssh $node touch /run/small/stop; done
 	until_ 60 has_no_fault
 }

@@ -26,9 +26,9 @@ firewall() { "$lab" ssh "$2" iptables "$1" "$3" -p tcp --syn --dport 2377 -j "$4
 	quorate_as ready check --live
 	quorate_as refused run "${replace[@]}" --yes
 	firewall -D node3 INPUT DROP
-	says ready 'cannot connect to node3'
+	names ready "node3 at 10.99.$QUORATE_LAB_NET.3:2377"
 	exits refused 4
-	says refused 'cannot connect to node3'
+	names refused "node3 at 10.99.$QUORATE_LAB_NET.3:2377"
 	same "" "$lab" changes
 }
 
@@ -36,16 +36,16 @@ firewall() { "$lab" ssh "$2" iptables "$1" "$3" -p tcp --syn --dport 2377 -j "$4
 	"$lab" service cache 1 --constraint node.hostname==node3 --mount type=volume,dst=/data
 	docker_on node1 node update --label-add rack=r3 node3
 	quorate_as plan plan "${replace[@]}"
-	says plan 'LOSES the anonymous'
+	names plan LOSES ' /data of cache'
 	firewall -I node3 INPUT REJECT # looks like a port on which nothing listens yet
 	quorate_as failed run "${replace[@]}" --yes
 	firewall -D node3 INPUT REJECT
 	exits failed 1
-	says failed 'The leader cannot connect to the node'
+	names failed 'prospective new cluster member' firewall
 	ls "$QUORATE_LAB"/node3/data/swarm.quorate-*/raft/wal*/*.wal
 	quorate_as retried resume last --retry --yes
 	exits retried 0
-	says retried 'kept +on node3'
+	names retried "node3: $QUORATE_LAB/node3/data/swarm.quorate-"
 	same r3 docker_on node1 node inspect -f '{{.Spec.Labels.rack}}' node3
 }
 
@@ -72,10 +72,10 @@ firewall() { "$lab" ssh "$2" iptables "$1" "$3" -p tcp --syn --dport 2377 -j "$4
 	"$lab" mark
 	quorate_as merge run swarm/merge --input keep=node1 --input discard_recovered=true --yes
 	exits merge 4
-	says merge 'node3 cannot connect to the'
+	says merge "10[.]99[.]${QUORATE_LAB_NET}[.][12]:2377"
 	same "" "$lab" changes
 	quorate_as plan plan swarm/merge --input keep=node1 --input discard_recovered=true -v
-	says plan 'LOSES the secrets: newer'
+	says plan 'LOSES.*secrets.*newer'
 }
 
 @test "a restore names the service that is newer than its backup" {
@@ -88,5 +88,5 @@ firewall() { "$lab" ssh "$2" iptables "$1" "$3" -p tcp --syn --dport 2377 -j "$4
 	"$lab" kill node1
 	replace node1
 	quorate_as plan plan swarm/restore "${file[@]}"
-	says plan 'tasks of billing are newer'
+	names plan billing LOSES
 }

@@ -49,7 +49,7 @@ repair() {
 	rest_depends
 	fail_before_join node3
 	repair --yes
-	says repair 'A run has taken node3 out of the swarm'
+	names repair swarm/reset-node
 	same 'manager pause {"ssd":"","zone":"c"}' place_of node3
 	same "" configs
 }

@@ -46,7 +46,7 @@ leave_during_changes() {
 	"$lab" mark
 	quorate_as first run "$BATS_TEST_TMPDIR/join.yaml" --yes
 	exits first 1
-	says first 'Restart the engine of node2'
+	names first ingress swarm/restart nodes=node2
 	says first 'quorate resume .*--retry'
 	run ! asked node2 ' POST .*/swarm/join'
 

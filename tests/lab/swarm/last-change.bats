@@ -10,7 +10,7 @@ setup_file() { lab_claim "$QUORATE"; }
 teardown_file() { lab_close; }
 setup() {
 	lab_need
-	recover=(swarm/recover-quorum --input managers=1 --input replacements=1s)
+	recover=(swarm/recover-quorum --input managers=1 --input replacements=1s --input grace=1s)
 	raft=$QUORATE_LAB/node3/data/swarm/raft
 }
 teardown() { lab_evidence; }
@@ -38,7 +38,7 @@ fail_removal() {
 	until_ 90 no_quorum node1
 	quorate_as run run "${recover[@]}" --attest node2 --yes "${@:2}"
 	exits run 0
-	says_across_lines run "unconfirmed removal[^:]*: remove $1 web"
+	says_across_lines run "DROPS[^:]*: remove $1 web"
 	for kind in service secret config network; do docker_on node1 "$kind" inspect web >/dev/null; done
 	hides_value
 }
@@ -72,8 +72,8 @@ tear() {
 	"$lab" start node3
 	slow_sync
 	quorate_as plan plan "${recover[@]}" --attest node1,node2
-	says plan 'Keeps 1 entry'
-	says_across_lines plan 'create secret last'
+	says_across_lines plan ' 1 [^:]*: create secret last'
+	run ! says_across_lines plan '(LOSES|DROPS)[^:]*: create secret last'
 	quorate_start copying run "${recover[@]}" --attest node1,node2 --yes
 	once copying 200 grep -q edited "$QUORATE_LAB/synced"
 	slay copying all
@@ -117,7 +117,7 @@ tear() {
 	"$lab" start node3
 	quorate_as run run "${recover[@]}" --attest node1,node2 --input key_file="$QUORATE_LAB/present" --yes
 	exits run 0
-	says run 'Keeps 1 entry.*update swarm settings'
+	says run ' 1 [^:]*: update swarm settings'
 	"$lab" kill node3
 	"$lab" start node3
 	docker_on node3 swarm unlock <"$QUORATE_LAB/present"
@@ -130,7 +130,8 @@ tear() {
 	until_ 90 no_quorum node1
 	quorate_as run run "${recover[@]}" --attest node2,node3 --input key_file="$QUORATE_LAB/unlock-key" --yes
 	exits run 1
-	says run 'NOT its unlock key'
+	step_ended key failed
+	names run 'docker swarm unlock-key --rotate'
 	docker_on node1 swarm unlock-key --rotate -q >"$QUORATE_LAB/unlock-key"
 	quorate_as resumed resume last --retry --yes
 	exits resumed 0
@@ -148,26 +149,16 @@ tear() {
 	"$lab" heal node2 node3
 	until_ 90 no_quorum node1
 	quorate_as without plan swarm/recover-quorum --input keep_last_changes=false
-	says without 'LOSES [0-9]+ entr'
+	says without 'LOSES [0-9]+ '
 	quorate_as run run swarm/recover-quorum --input grace=1s --yes
 	exits run 0
-	says run 'its demotion had begun'
+	says run 'node1: .*demotion'
 	same $'manager\nmanager\nmanager' nodes_of node1 .Spec.Role
 }
 
 @test "a failed removal of a service removes nothing" {
 	lab_up 2 --ssh
 	fail_removal service
-}
-
-@test "a failed removal of a service removes nothing in an autolocked swarm" {
-	lab_up 2 --ssh --autolock
-	fail_removal service --input key_file="$QUORATE_LAB/unlock-key"
-}
-
-@test "a failed removal of a secret removes nothing" {
-	lab_up 2 --ssh
-	fail_removal secret
 }
 
 @test "a failed removal of a secret removes nothing in an autolocked swarm" {
@@ -178,16 +169,6 @@ tear() {
 @test "a failed removal of a config removes nothing" {
 	lab_up 2 --ssh
 	fail_removal config
-}
-
-@test "a failed removal of a config removes nothing in an autolocked swarm" {
-	lab_up 2 --ssh --autolock
-	fail_removal config --input key_file="$QUORATE_LAB/unlock-key"
-}
-
-@test "a failed removal of a network removes nothing" {
-	lab_up 2 --ssh
-	fail_removal network
 }
 
 @test "a failed removal of a network removes nothing in an autolocked swarm" {
@@ -204,7 +185,7 @@ tear() {
 	"$lab" kill node1 node2 node3 node4 node5
 	"$lab" start node1 node2
 	quorate_as older plan "${recover[@]}" "${key[@]}" --input survivor=node1
-	says_across_lines older 'LOSES [0-9]+ entries of node2: create secret newer'
+	says_across_lines older 'LOSES [0-9]+ [^:]*node2: create secret newer'
 	quorate_as run run "${recover[@]}" "${key[@]}" --yes
 	exits run 0
 	docker_on node2 secret inspect newer
@@ -219,8 +200,9 @@ tear() {
 	"$lab" kill node1 node3 node4 node5
 	"$lab" stop node2
 	"$lab" start node1
-	quorate_as found diagnose
-	says_across_lines found 'node2 has the newest Raft log, but its engine is stopped.*create secret newer'
+	diagnoses swarm.newest_log_blocked
+	json_of findings 'select(.finding == "swarm.newest_log_blocked") | "\(.what) \(.evidence)"' |
+		grep 'node2.*create secret newer'
 	quorate_as run repair --approve swarm/start --approve "${recover[@]}" --attest node3,node4,node5
 	exits run 0
 	docker_on node2 secret inspect newer

@@ -49,9 +49,11 @@ follows_leader() { [[ $(nodes_of node1 .Status.State | sort -u) = ready ]]; }
 	"$lab" start node2 node3
 	until_ 120 follows_leader
 	echo x | docker_on node2 secret create later -
+	diagnoses swarm.interrupted_run
+	# An unused copy of the log would only be a warning.
+	same fault json_of findings 'select(.finding == "swarm.interrupted_run").severity'
 	quorate_as repair repair --approve swarm/remove-leftovers
 	exits repair 0
-	says repair 'log was edited'
 	survives_restart
 }
 
@@ -71,8 +73,8 @@ follows_leader() { [[ $(nodes_of node1 .Status.State | sort -u) = ready ]]; }
 @test "a decrypted key is encrypted again" {
 	lab_up 3 --ssh --autolock
 	kill_recovery --input key_file="$QUORATE_LAB/unlock-key"
-	quorate_as found diagnose
-	says found 'key is decrypted'
+	diagnoses swarm.interrupted_run
+	json_of findings 'select(.finding == "swarm.interrupted_run").evidence[]' | grep decrypted
 	quorate_as removed run swarm/remove-leftovers --yes
 	exits removed 0
 	same locked swarm_of node1 .LocalNodeState

@@ -44,23 +44,23 @@ services_changed() { "$lab" changes | grep -v /volumes/ || true; }
 
 # flat NAME: prints the output of NAME on one line, because quorate wraps lines.
 flat() { said "$1" | tr -s ' \n' ' '; }
-explains() { flat "$1" | grep -qF -- "$2" || { echo "$1 does not contain: $2"; return 1; }; }
+explains() { flat "$1" | grep -qE -- "$2" || { echo "$1 does not contain: $2"; return 1; }; }
 
 @test "the plan names each cause and the next command, and changes nothing" {
 	quorate_as plan plan swarm/repair-services
-	explains plan 'zoned: no node fulfils the constraint node.labels.zone==c. Run docker node update --label-add zone=c NODE'
-	explains plan 'big: no node has 900 GiB of memory free'
-	explains plan 'the port 8080/tcp free, because the service proxy uses it'
-	explains plan 'full: the network small has no free address'
-	explains plan 'not have the image shop/app:7, and cannot pull it'
-	explains plan 'ended: its tasks have ended (No such image: late/app:1)'
+	explains plan 'zoned: [^:]*node.labels.zone==c[^:]*docker node update --label-add zone=c NODE'
+	explains plan 'big: [^:]*900 GiB'
+	explains plan '8080/tcp[^:.]* proxy'
+	explains plan 'full: [^:]*small[^:]*10.77.0.0/29'
+	explains plan 'shop/app:7[^:.]* pull'
+	explains plan 'ended: [^:]*No such image: late/app:1[^:.]*restart policy'
 	same "" services_changed
 }
 
 @test "a run that can restart nothing changes nothing, and says that services lack tasks" {
 	quorate_as nothing run swarm/repair-services --yes
 	exits nothing 11
-	explains nothing 'Run docker node update --label-add zone=c NODE'
+	names nothing 'docker node update --label-add zone=c NODE'
 	same "" services_changed
 }
 
@@ -83,9 +83,7 @@ explains() { flat "$1" | grep -qF -- "$2" || { echo "$1 does not contain: $2"; r
 }
 
 @test "without missing tasks, there is nothing to repair" {
-	quorate_as healthy run swarm/repair-services --yes
-	exits healthy 4
-	says healthy 'nothing to repair'
+	refuses tasks-missing swarm/repair-services
 }
 
 gave_up() { [[ $(tasks_of "$1" | grep -c '^Shutdown Rejected') = 2 ]]; }

@@ -38,9 +38,10 @@ replace_leader() {
 	replace_leader
 	replace_leader
 	until_ 60 all_ready
-	quorate_as diagnose diagnose
-	exits diagnose 1
-	says diagnose 'The leader keeps changing'
+	diagnoses swarm.unstable
+	exits findings 1
+	# The evidence has the number of elections. That of a swarm which only settles has no number.
+	json_of findings 'select(.finding == "swarm.unstable").evidence[0]' | grep -wE '[3-9]|[1-9][0-9]'
 }
 
 @test "managers that elect no leader are rebuilt from one of them" {

@@ -23,34 +23,35 @@ setup() {
 teardown() { lab_evidence; }
 
 count_peers() { docker_on node1 network inspect -f '{{len .Peers}}' ingress; }
-finds_duplicates() { quorate_as after diagnose && says after 'same addresses' >/dev/null; }
 
 # in_task NODE COMMAND: runs a command of the machine in the network namespace of the node's task.
 in_task() {
 	"$lab" ssh "$1" "nsenter -n -t $(docker_on "$1" inspect -f '{{.State.Pid}}' "$(docker_on "$1" ps -qf name=web)") $2"
 }
-explains() { said "$1" | tr -s ' \n' ' ' | grep -F -- "$2"; }
+split_has() { json_of findings "select(.finding == \"swarm.overlay_split\") | $1" | grep -E -- "$2"; }
+list_unchecked() { json_of findings 'select(.type == "verdict").unchecked[]?'; }
 count_tasks() { docker_on node1 service ps -f desired-state=running --format '{{.CurrentState}}' web | grep -c ^Running; }
-is_connected() { quorate_as whole diagnose && says_not whole overlay; }
+is_connected() { diagnoses '!swarm.overlay_split' '!swarm.overlay_mtu' && ! list_unchecked | grep overlay; }
 
 @test "a firewall that drops only the packets of containers is a fault, and the advice names all ports" {
 	until_ 60 same 3 count_tasks
 	until_ 60 is_connected
 	"$lab" ssh node3 iptables -I INPUT -p udp --dport 4789 -j DROP
+	diagnoses swarm.overlay_split
 	quorate_as split repair
 	"$lab" ssh node3 iptables -D INPUT 1
 	exits split 1
-	explains split 'node3 exchanges no packets with node1 and node2'
-	explains split 'TCP and UDP port 7946 and UDP port 4789'
+	split_has .what 'node3.*node1.*node2'
+	names split 7946 4789
 	is_connected
 }
 
 @test "the firewall of a task is no fault of the network" {
 	in_task node3 'iptables -A INPUT -i eth+ -j DROP'
-	quorate_as filtered diagnose
+	diagnoses '!swarm.overlay_split'
 	in_task node3 'iptables -F INPUT'
-	exits filtered 0
-	explains filtered 'cannot tell whether the network or a task'
+	exits findings 0
+	list_unchecked | grep -E 'overlay.* back.*node3'
 }
 
 @test "the restore of a renamed copy succeeds only if the overlay networks connect all nodes" {
@@ -67,7 +68,7 @@ is_connected() { quorate_as whole diagnose && says_not whole overlay; }
 		exits restore 0
 	else
 		exits restore 11
-		says restore 'restart the'
+		has_ids 'failed check' "$(last_run 'select(.type == "run.ended").checks[]?.id')" overlay
 		"$lab" stop node2
 		"$lab" ssh node2 systemctl start docker
 		until_ 120 same 3 count_peers
@@ -79,23 +80,23 @@ is_connected() { quorate_as whole diagnose && says_not whole overlay; }
 	docker_on node1 service create -d --no-resolve-image --name api --network open --endpoint-mode dnsrr --stop-signal KILL \
 		--constraint node.hostname==node3 lab/sleep
 	until_ 60 docker_on node1 run -d --name proxy --network open --stop-signal KILL lab/sleep
-	quorate_as before diagnose
-	says_not before 'same addresses'
+	diagnoses '!swarm.duplicate_addresses'
 	timeout 90 "$lab" docker node1 swarm init --force-new-cluster --advertise-addr "10.99.$QUORATE_LAB_NET.1"
 	until_ 60 docker_on node1 service scale -d api=5
-	until_ 200 finds_duplicates
-	says after 'in the network open: (proxy|open-endpoint) and api'
+	until_ 200 diagnoses swarm.duplicate_addresses
+	json_of findings 'select(.finding == "swarm.duplicate_addresses").evidence[]' | grep -E 'open: (proxy|open-endpoint) .*api'
 	"$lab" stop node1
 	"$lab" ssh node1 systemctl start docker
 	until_ 90 docker_on node1 start proxy
 	until_ 150 same 3 count_peers
-	run ! finds_duplicates
+	diagnoses '!swarm.duplicate_addresses'
 }
 
 @test "diagnose names a node whose firewall closes the port of the gossip" {
 	"$lab" ssh node3 'for p in tcp udp; do iptables -I INPUT -p $p --dport 7946 -j DROP;
 		iptables -I OUTPUT -p $p --dport 7946 -j DROP; done'
 	until_ 120 same 2 count_peers
-	quorate_as found diagnose
-	says found 'node1 has no contact with node3'
+	diagnoses swarm.overlay_split
+	split_has .what 'node1.*node3'
+	split_has '.evidence[]' '[.]Peers'
 }

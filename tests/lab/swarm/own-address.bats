@@ -44,7 +44,7 @@ in_net() { ip -n "qlab$QUORATE_LAB_NET-$1" "${@:2}"; }
 	for node in node3 node4 node5; do move_machine "$node" "$(address_of "$node")0"; done
 	"$lab" start node3 node4 node5
 	type_in "quorate new site --from ssh://root@$(address_of node3)0"
-	[[ $(flat) = *"knows this machine at $(address_of node3), but it has the address $(address_of node3)0 now"* ]]
+	flat | grep -E "$(address_of node3)[^0-9][^.]*$(address_of node3)0"
 	grep -F "address: $(address_of node3)0" "$desk/site.yaml"
 	for node in node4 node5; do # no engine knows the new addresses of the workers
 		echo "  $node: { engine: \"ssh://root@$(address_of "$node")0\", address: $(address_of "$node")0 }" >>"$desk/site.yaml"
