@@ -9,6 +9,9 @@
 #   contents NODE          prints a digest of all entries
 #   refuse_client NODE     lets the server refuse the login of quorate's reading
 
+# shellcheck source=tests/lab/clusters.bash
+. "$root/tests/lab/clusters.bash"
+
 # cluster_up PROGRAM: gives the test a healthy cluster of three members, and the operator the example site.
 cluster_up() {
 	hosts_restore cluster_install "$1"
@@ -27,16 +30,19 @@ cluster_install() {
 	until_ 10 all_have "$(contents node1)"
 }
 
-# The operator changes only the nodes. The journal is where crash.bash expects it.
+# The operator changes only the nodes, and shortens the confirmation. The journal is where crash.bash expects it.
 copy_example() {
 	local node
 	export QUORATE_SITE=$QUORATE_LAB/site.yaml
 	[[ ! -d $root/runbooks/examples/$example/runbooks ]] || cp -r "$root/runbooks/examples/$example/runbooks" "$QUORATE_LAB"
 	for node in $(hosts); do echo "  $node: { $(site_node "$node"), groups: [$example] }"; done |
 		sed -e '/^nodes:/r /dev/stdin' -e '/example\.org/d' -e '$a store: "sqlite:journal.db"' \
-			"$root/runbooks/examples/$example/site.yaml" >"$QUORATE_SITE"
+			-e 's/^    members: .*/&\n    confirm: 1s/' "$root/runbooks/examples/$example/site.yaml" >"$QUORATE_SITE"
 	new_desk
 }
+
+# confirm_for DURATION: for a test that acts between the fence and the promotion.
+confirm_for() { sed -i "s/confirm: 1s/confirm: $1/" "$QUORATE_SITE" && grep -q "confirm: $1" "$QUORATE_SITE"; }
 
 # ---- the state of the cluster
 
@@ -119,7 +125,7 @@ lose_primary_now() {
 propose() {
 	type_in 'quorate diagnose'
 	exits "$screen" 1
-	if said "$screen" | xargs -d '\n' | tr -s ' ' | grep -q 'which primary must stay'; then
+	if [[ $(suggested) = *primary=node3* ]]; then
 		type_in "$(suggested | grep -m 1 'primary=node3')" # of two primaries, the operator keeps the new one
 	elif [[ ${1-} = start ]]; then
 		type_in "$(suggested | grep -m 1 '^quorate plan [a-z]*/start ')"
@@ -149,11 +155,11 @@ repair_killed() {
 
 is_healthy() { type_in 'quorate diagnose' && exits "$screen" 0; }
 
-# refused RULE-TEXT ROLES OPTION...: a failover must end with status 4, and must leave these roles.
+# refused RULE ROLES OPTION...: this rule of the cluster must refuse a failover, which must leave these roles.
 refused() {
 	type_in "quorate run $example/failover ${*:3}"
 	exits "$screen" 4
-	says "$screen" "$1"
+	names "$screen" "$example.$1"
 	same "$2" roles
 }
 
@@ -163,7 +169,7 @@ refused() {
 process_dies() {
 	is_healthy
 	lose_primary process
-	refused 'node2 is behind node3' 'down alone alone' --input new=node2 --input patience=0s
+	refused behind 'down alone alone' --input new=node2 --input patience=0s
 	kept=$written
 	$1 failover
 	[[ ${proposed[*]} != *--attest* ]]
@@ -211,24 +217,25 @@ primary_refuses_login() {
 	"$lab" sever node1 node3
 	until_ 20 same 'primary alone alone' roles
 	sed -i 's/deploy@node1/nobody@node1/' "$QUORATE_SITE"
-	refused 'node1 has an unknown role' 'primary alone alone' --attest node1
+	refused unknown_member 'primary alone alone' --attest node1
 	sed -i 's/nobody@node1/deploy@node1/' "$QUORATE_SITE"
 	refuse_client node1
 	type_in 'quorate diagnose'
 	exits "$screen" 1
 	says_not "$screen" "$example/failover"
-	refused 'node1 has an unknown role' 'down alone alone' --attest node1
+	refused unknown_member 'down alone alone' --attest node1
 	same active on node1 systemctl is-active "$unit"
 }
 
 # Only the operator's machine has lost its way to the primary.
 primary_is_hidden() {
 	on node1 "iptables -A INPUT -s 10.99.$QUORATE_LAB_NET.254 -j DROP"
-	refused 'old leader still runs' 'primary replica replica' --attest node1
+	refused old_leader 'primary replica replica' --attest node1
 }
 
 # The second operator has another journal, and wants to promote another replica.
 two_operators() {
+	confirm_for 10s
 	lose_primary_now
 	sed 's/journal\.db/second.db/' "$QUORATE_SITE" >"$QUORATE_LAB/second.yaml"
 	quorate_start first run "$example/failover" --input new=node2 --yes
@@ -246,18 +253,18 @@ two_operators() {
 
 # The operator has attested the host, but it boots while quorate confirms the loss.
 primary_returns_early() {
-	sed -i 's/^    members: .*/&\n    confirm: 60s/' "$QUORATE_SITE"
+	confirm_for 60s
 	kept=$(contents node1)
 	on node1 "systemctl stop $unit"
 	power_off node1
 	until_ 20 same 'down alone alone' roles
 	quorate_start early run "$example/failover" --attest node1 --yes
-	once early 90 says early '^[0-9:]{8} .*has no leader'
+	once early 90 says early '^[0-9:]{8} .*no leader'
 	power_on node1
 	quorate_end early
 	exits early 4
 	# The replicas can reach node1 before quorate does.
-	says early 'refused.*(node1|the old leader still runs)'
+	says early "refused.*(node1|$example.old_leader)"
 	until_ 30 led_by node1
 	works node1
 }

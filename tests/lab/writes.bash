@@ -89,7 +89,7 @@ histories_diverge() {
 	"$lab" heal node1 node2
 	begin_repair
 	type_in 'quorate diagnose'
-	says "$screen" 'node2 and node3 has diverged'
+	names "$screen" 'node2 and node3' 'has diverged'
 	runs 4 failover
 	runs 5 failover --input new=node2
 	says "$screen" 'discard (node1,)?node3'
@@ -134,7 +134,7 @@ promotion_is_late() {
 	(($1 != 7)) || type_in "$(said "$screen" | grep -oE 'quorate unlock .*') --yes"
 	type_in "quorate run $example/failover --input new=node2"
 	exits "$screen" 4
-	says "$screen" 'promotion of node3'
+	names "$screen" "$example.unconfirmed_promotion"
 	same 'down alone alone' roles
 	release_promotion node3
 	until_ 30 same 'down alone primary' roles
@@ -165,7 +165,7 @@ primary_returns_empty() {
 	start_empty node1
 	until_ 20 same 'primary alone alone' roles
 	type_in 'quorate diagnose'
-	says "$screen" 'node2 can have data that the leader node1 lacks'
+	names "$screen" 'node1 lacks'
 	runs 5 rejoin --input node=node2
 	on node1 "systemctl stop $unit"
 	"$lab" heal node1 node2 node3

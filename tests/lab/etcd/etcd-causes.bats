@@ -13,11 +13,19 @@ setup_file() { etcd_prepare; }
 teardown_file() { lab_close; }
 teardown() { hosts_evidence; }
 
-# shows STATUS REGEX: the screen of diagnose, without its line breaks.
+# shows STATUS WORD...: the screen of diagnose has each word.
 shows() {
 	diagnose "$1"
 	[[ -z ${VERBOSE-} ]] || said "$screen" | sed 's/^/# /' >&3
-	said "$screen" | xargs -d '\n' | tr -s ' ' | grep -qE -- "$2"
+	names "$screen" "${@:2}"
+}
+
+# diagnose has read everything, and warns only of the missing backup and of the state `new`.
+is_quiet() {
+	diagnoses '!etcd.server_log'
+	exits findings 0
+	same '' json_of findings 'select(.type == "finding") | tojson | select(test("etcd/backup|initial-cluster-state") | not)'
+	same '' json_of findings '.unchecked[]?'
 }
 
 restart() { on node1 systemctl restart etcd && until_ 30 ctl node1 endpoint health; }
@@ -28,32 +36,31 @@ restart() { on node1 systemctl restart etcd && until_ 30 ctl node1 endpoint heal
 	"$lab" volume node1 /var/lib/etcd 600
 	on node1 'cp -a /root/etcd/. /var/lib/etcd; systemctl enable etcd'
 	restart
-	shows 0 healthy
-	says_not "$screen" 'log of|server_log'
+	is_quiet
 
 	on node1 'for _ in $(seq 10); do yes | head -c 400000 | etcdctl put filler; done'
 	until (($(status_field node1 DBSize) > 6500000)); do yes | head -c 150000 | ctl node1 put filler >/dev/null; done
-	shows 0 'of its quota'
+	shows 0 etcd/free-space quota-backend-bytes
 	type_in 'quorate run etcd/free-space'
 	exits "$screen" 0
-	shows 0 healthy
-	says_not "$screen" quota
+	shows 0
+	names_not "$screen" quota
 
 	on node1 'pid=$(systemctl show -p MainPID --value etcd)
 		runuser -u etcd -- prlimit --pid $pid --nofile=$(ls /proc/$pid/fd | wc -l)'
-	shows 1 'no file descriptors left'
+	shows 1 'descriptors left'
 	restart
 
 	on node1 'cd /var/lib/etcd; fallocate -l $(($(df --output=avail -k . | tail -n 1) - 300))K huge'
-	shows 1 'disk of etcd is full'
+	shows 1 'is full'
 	on node1 'cd /var/lib/etcd; rm huge; mkdir many; seq -f many/%.0f 50000 | xargs touch 2>/dev/null; true'
 	shows 1 'no free inodes'
 	on node1 rm -r /var/lib/etcd/many
 
 	on node1 'fsfreeze -f /var/lib/etcd; systemd-run --on-active=90 fsfreeze -u /var/lib/etcd; ! etcdctl put hangs 1'
-	shows 1 'completes no request'
+	shows 1 'no request'
 	on node1 fsfreeze -u /var/lib/etcd
-	shows 0 healthy
+	shows 0
 
 	stop node1
 	on node1 'mount -o remount,ro /var/lib/etcd; ! systemctl start etcd'
@@ -68,9 +75,9 @@ restart() { on node1 systemctl restart etcd && until_ 30 ctl node1 endpoint heal
 	on node1 "systemctl disable --now etcd; systemctl set-environment BASE=/var/lib/etcd; mv $data /var/lib/etcd/own
 		printf '%s\n' '[Service]' User=etcd 'ExecStart=/usr/bin/etcd --data-dir \${BASE}/own' '[Install]' \
 			WantedBy=multi-user.target >/etc/systemd/system/kv.service; : >/etc/default/etcd; systemctl enable kv"
-	shows 1 'kv.service also starts etcd'
+	shows 1 kv.service 'unit: kv'
 	sed -i 's/system: etcd,/& with: { unit: kv },/' "$QUORATE_SITE"
-	shows 1 'cannot compute the value of data-dir'
+	shows 1 data-dir data_dir
 	says_not "$screen" etcd/restore
 	sed -i 's|unit: kv|&, data_dir: /var/lib/etcd/own|' "$QUORATE_SITE"
 	type_in 'quorate repair --yes --approve etcd/start'
@@ -81,11 +88,11 @@ restart() { on node1 systemctl restart etcd && until_ 30 ctl node1 endpoint heal
 @test "the log shows a rejected certificate, and a firewall" {
 	use_tls
 	etcd_up 3
-	shows 0 healthy
-	says_not "$screen" 'rejected|could not read|server_log'
+	is_quiet
 	on node1 '! curl -sk https://127.0.0.1:2379/version'
-	shows 0 'rejected connection.*certificate'
+	shows 0 'rejected connection' certificate
 	cut_peers node3
 	until_ 30 has_no_leader node3
-	shows 1 'timeout|deadline'
+	shows 1
+	says "$screen" 'timeout|deadline'
 }

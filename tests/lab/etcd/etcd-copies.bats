@@ -59,7 +59,7 @@ lose_majority_with_two_logs() {
 @test "a shorter log needs --discard, and the end names the copy with the discarded writes" {
 	lose_majority_with_two_logs
 	local copy
-	refused 'The log of node2 has [0-9]+ more' 'quorate plan etcd/recover --input started=true --input survivor=node3' 5
+	needs_discard node2 --input started=true --input survivor=node3
 	type_in 'quorate run etcd/recover --input started=true --input survivor=node3 --discard node2 --yes'
 	exits "$screen" 0
 	[[ $(contents node3) != *third/* ]]
@@ -68,6 +68,69 @@ lose_majority_with_two_logs() {
 	type_in "quorate run etcd/read-copy --input node=node2 --input copy=$copy --yes"
 	exits "$screen" 0
 	same "$keys" on node2 cat "$copy.txt"
+}
+
+@test "a stopped member with a new address starts after an approval and gets its new URL, and a crashed one needs none" {
+	etcd_up 3
+	local keys
+	keys=$(contents node1)
+	change_address node3 add
+	stop node3
+	move node3 "$(address_of node3)" "$(other_address node3)"
+	until_ 20 ctl node1 endpoint health
+	type_in 'quorate repair --yes'
+	exits "$screen" 5
+	names "$screen" etcd/start@ 'stopped cleanly'
+	type_in 'quorate repair --yes --approve etcd/start'
+	exits "$screen" 0
+	ctl node1 member list | grep -F "$(other_address node3):2380"
+	repaired "$keys" node1 node2 node3
+
+	crash node2
+	until_ 20 ctl node1 endpoint health
+	type_in 'quorate repair --yes'
+	exits "$screen" 0
+	agree node1 node2 node3
+}
+
+@test "all members have lost their addresses" {
+	etcd_up 3
+	local keys node
+	keys=$(contents node1)
+	for node in $(hosts); do
+		change_address "$node" add
+		until_ 30 ctl node1 member update "$(ctl node1 member list | grep "$node" | cut -d , -f 1)" \
+			--peer-urls "http://$(other_address "$node"):2380"
+		move "$node" "$(address_of "$node")" "$(other_address "$node")"
+		on "$node" systemctl restart etcd
+	done
+	stop node1 node2 node3
+	for node in $(hosts); do change_address "$node" del; done
+	type_in 'quorate plan etcd/start'
+	names "$screen" "address $(other_address node1)"
+	for node in $(hosts); do move "$node" "$(other_address "$node")" "$(address_of "$node")"; done
+	type_in 'quorate repair --approve etcd/start --approve etcd/recover'
+	exits "$screen" 0
+	repaired "$keys" node1 node2 node3
+}
+
+@test "later drop-ins do not stop a recovery, and a unit that defeats its options stops nothing" {
+	etcd_up 3
+	local keys folder=/etc/systemd/system/etcd.service.d
+	keys=$(contents node1)
+	each "mkdir -p /run/systemd/system/service.d $folder
+		printf '%s\n' '[Service]' NoNewPrivileges=no >/run/systemd/system/service.d/zzz-lxc-service.conf
+		printf '%s\n' '[Service]' ExecStart= 'ExecStart=/usr/bin/etcd --initial-cluster-state=new' >$folder/zzzz.conf
+		sed -i /CLUSTER_STATE/d /etc/default/etcd; systemctl daemon-reload"
+	lose_data node2 node3
+	until_ 10 has_no_leader node1
+	on node1 "printf '%s\n' '[Service]' UnsetEnvironment=ETCD_INITIAL_CLUSTER_STATE >$folder/unset.conf; systemctl daemon-reload"
+	refuses can-restore etcd/recover
+	refusal_names initial-cluster-state UnsetEnvironment
+	on node1 "rm $folder/unset.conf; systemctl daemon-reload"
+	repair etcd/recover
+	repaired "$keys" node1 node2 node3
+	same zzzz.conf on node2 ls "$folder"
 }
 
 @test "databases that are older than their .snap files are replayed, also beyond a later backup" {
@@ -83,7 +146,7 @@ lose_majority_with_two_logs() {
 	for node in $(hosts); do crash "$node"; done
 	each "cat /root/db >$data/member/snap/db"
 	diagnose 1
-	says "$screen" 'before its last'
+	names "$screen" 'last .snap'
 	type_in 'quorate repair --approve etcd/start --approve etcd/recover'
 	exits "$screen" 0
 	repaired "$keys" node1 node2 node3
@@ -119,70 +182,6 @@ lose_majority_with_two_logs() {
 	on node1 "rm $copy/snap/db"
 	type_in "quorate run etcd/read-copy --input node=node1 --input copy=$copy"
 	exits "$screen" 1
-	says "$screen" 'no complete log'
-}
-
-@test "a member with a new address starts only after an approval, and gets its new URL" {
-	etcd_up 3
-	local keys
-	keys=$(contents node1)
-	change_address node3 add
-	stop node3
-	move node3 "$(address_of node3)" "$(other_address node3)"
-	until_ 20 ctl node1 endpoint health
-	type_in 'quorate repair --yes'
-	exits "$screen" 5
-	says "$screen" 'stopped cleanly'
-	type_in 'quorate repair --yes --approve etcd/start'
-	exits "$screen" 0
-	ctl node1 member list | grep -F "$(other_address node3):2380"
-	repaired "$keys" node1 node2 node3
-}
-
-@test "all members have lost their addresses" {
-	etcd_up 3
-	local keys node
-	keys=$(contents node1)
-	for node in $(hosts); do
-		change_address "$node" add
-		until_ 30 ctl node1 member update "$(ctl node1 member list | grep "$node" | cut -d , -f 1)" \
-			--peer-urls "http://$(other_address "$node"):2380"
-		move "$node" "$(address_of "$node")" "$(other_address "$node")"
-		on "$node" systemctl restart etcd
-	done
-	stop node1 node2 node3
-	for node in $(hosts); do change_address "$node" del; done
-	type_in 'quorate plan etcd/start'
-	says "$screen" 'lacks the address'
-	for node in $(hosts); do move "$node" "$(other_address "$node")" "$(address_of "$node")"; done
-	type_in 'quorate repair --approve etcd/start --approve etcd/recover'
-	exits "$screen" 0
-	repaired "$keys" node1 node2 node3
-}
-
-@test "later drop-ins do not stop a recovery, and a unit that defeats its options stops nothing" {
-	etcd_up 3
-	local keys folder=/etc/systemd/system/etcd.service.d
-	keys=$(contents node1)
-	each "mkdir -p /run/systemd/system/service.d $folder
-		printf '%s\n' '[Service]' NoNewPrivileges=no >/run/systemd/system/service.d/zzz-lxc-service.conf
-		printf '%s\n' '[Service]' ExecStart= 'ExecStart=/usr/bin/etcd --initial-cluster-state=new' >$folder/zzzz.conf
-		sed -i /CLUSTER_STATE/d /etc/default/etcd; systemctl daemon-reload"
-	lose_data node2 node3
-	until_ 10 has_no_leader node1
-	on node1 "printf '%s\n' '[Service]' UnsetEnvironment=ETCD_INITIAL_CLUSTER_STATE >$folder/unset.conf; systemctl daemon-reload"
-	refused 'cannot set initial-cluster-state' 'quorate run etcd/recover'
-	on node1 "rm $folder/unset.conf; systemctl daemon-reload"
-	repair etcd/recover
-	repaired "$keys" node1 node2 node3
-	same zzzz.conf on node2 ls "$folder"
-}
-
-@test "--yes starts a crashed member" {
-	etcd_up 3
-	crash node3
-	until_ 20 ctl node1 endpoint health
-	type_in 'quorate repair --yes'
-	exits "$screen" 0
-	agree node1 node2 node3
+	step_ended read.keys failed
+	names "$screen" 'complete log'
 }

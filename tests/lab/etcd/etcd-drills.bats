@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154,SC2016,SC2034
-# The drills of runbooks/etcd on real servers, with TLS and client certificates.
+# The drills of runbooks/etcd on real servers, with TLS, client certificates and the default of `confirm`.
 
 bats_require_minimum_version 1.5.0
 load ../scenario
@@ -15,7 +15,7 @@ setup_file() {
 	use_tls
 	etcd_start 3
 	[[ -z ${WHY_NOT-} ]] || return 0
-	sed -i "s|system: etcd,|& with: { backups: $QUORATE_LAB/backups },|" "$QUORATE_SITE"
+	sed -i "s|confirm: 1s,|with: { backups: $QUORATE_LAB/backups },|" "$QUORATE_SITE"
 	"$lab" save
 }
 setup() { lab_need; }

@@ -39,25 +39,6 @@ teardown() { hosts_evidence; }
 	kept_old_data node3
 }
 
-@test "of two survivors, the one with more data is kept" {
-	etcd_up 5
-	local keys
-	cut_peers node1
-	until_ 20 put node2 later 5
-	keys=$(contents node2)
-	lose_data node3 node4 node5
-	until_ 10 has_no_leader node2
-	until_ 10 has_no_leader node1
-	refused 'The log of node2 has' 'quorate plan etcd/recover --input survivor=node1' 5
-	heal_peers node1
-	# node1 can now report a leader for a moment (seen once with etcd 3.5). The likely cause is a late heartbeat.
-	sleep 5
-	until_ 10 has_no_leader node1
-	repair etcd/recover
-	repaired "$keys" node1 node2 node3 node4 node5
-	kept_old_data node1 node2
-}
-
 @test "two empty members form a new cluster with the old IDs, and the stopped member's data wins" {
 	etcd_up 3
 	local keys node
@@ -67,10 +48,11 @@ teardown() { hosts_evidence; }
 	for node in node2 node3; do on "$node" systemctl start --no-block etcd; done
 	until_ 30 put node2 fresh 1
 	put node2 fresher 1
-	refused 'another cluster' 'quorate run etcd/start'
-	refused 'an older cluster' 'quorate run etcd/replace --input node=node1'
+	refuses same-history etcd/start
+	refuses same-history etcd/replace --input node=node1
 	diagnose 1
 	says "$screen" 'etcd/isolate --input member=node[23]'
+	plan_repair
 	follow '^quorate run'
 	type_in 'quorate repair --yes --approve etcd/start --approve etcd/recover'
 	exits "$screen" 0
@@ -97,7 +79,7 @@ teardown() { hosts_evidence; }
 	"$lab" start node3
 	same masked eval 'on node3 systemctl is-enabled etcd || true'
 	diagnose 1
-	says "$screen" 'disk is full'
+	names "$screen" 'is full'
 	on node3 rm /etc/systemd/system/filler /var/lib/etcd/filler
 	repair etcd/replace
 	repaired "$keys" node1 node2 node3
@@ -112,14 +94,14 @@ teardown() { hosts_evidence; }
 	"$lab" cut node2 node3
 	until_ 10 has_no_leader node1
 	diagnose 1
-	type_in "$(suggested | head -n 1)"
+	plan_repair
 	type_in "$(suggested | grep '^quorate run.*--attest node2,node3')"
 	exits "$screen" 11
 	repaired "$keys" node1
 	"$lab" heal node2 node3
 	replace node2 node3
 	for node in node2 node3; do etcd_install "$node"; done
-	follow_to_the_end
+	follow_to_the_end "$repair_command"
 	survives_reboots "$keys" node1 node2 node3
 }
 
@@ -135,10 +117,113 @@ teardown() { hosts_evidence; }
 	says "$screen" etcd/recover
 
 	on node1 systemctl start etcd
-	refused 'a new cluster of its own' 'quorate run etcd/replace --input node=node2'
+	refuses no-stray etcd/replace --input node=node2
 	repair etcd/isolate 1
 	repair etcd/recover
 	repaired "$keys" node1 node2 node3
+}
+
+@test "a majority runs, and only the peer ports are cut" {
+	etcd_up 3
+	cut_peers node1
+	until_ 10 has_no_leader node1
+	until_ 20 put node2 later 1
+	diagnose 1
+	says_not "$screen" etcd/recover
+	refuses no-leader etcd/recover --input survivor=node1 --attest node2,node2,node3,node3
+	refuses reaches-leader etcd/replace --input node=node1
+
+	cut_peers node2
+	until_ 10 has_no_leader node2
+	until_ 10 has_no_leader node3
+	refuses no-majority etcd/recover
+	heal_peers node1
+	heal_peers node2
+	until_ 20 agree node1 node2 node3
+}
+
+@test "a majority runs behind a partition that the operator cannot cross" {
+	etcd_up 3
+	"$lab" part node2 node3
+	until_ 10 has_no_leader node1
+	until_ 20 put node2 later 1
+	changes_nothing 5 'quorate run etcd/recover'
+	names "$screen" 'NOT STARTED: node2 and node3'
+	changes_nothing 5 'quorate run etcd/recover --attest node2'
+	names "$screen" 'NOT STARTED: node3'
+	"$lab" heal node2 node3
+	until_ 30 agree node1 node2 node3
+}
+
+@test "a damaged log is given up only on request" {
+	etcd_up 3
+	local keys
+	keys=$(contents node1)
+	stop node1
+	lose_data node2 node3
+	on node1 "sed -i s,first/7,first/X, $data/member/wal/*.wal"
+	type_in 'quorate run etcd/recover --input started=true'
+	exits "$screen" 1
+	step_ended rebuild.new.log_end failed
+	names "$screen" replay=false
+	type_in 'quorate run etcd/recover --input started=true --input replay=false'
+	exits "$screen" 0
+	names "$screen" 'Without the log'
+	repaired "$keys" node1 node2 node3
+}
+
+@test "a survivor that the operator has forced keeps its data, and an outdated peer URL does not remove it" {
+	etcd_up 3
+	local keys
+	keys=$(contents node1)
+	lose_data node2 node3
+	on node1 'echo ETCD_FORCE_NEW_CLUSTER=True >>/etc/default/etcd; systemctl restart etcd'
+	on node1 'sed -i s/CLUSTER=True/CLUSTER=False/ /etc/default/etcd; systemctl restart etcd'
+	on node1 "echo $(address_of node1) first.test | tee -a /etc/hosts"
+	on node2 "echo $(address_of node1) first.test | tee -a /etc/hosts"
+	ctl node1 member update "$(ctl node1 member list | cut -d , -f 1)" --peer-urls http://first.test:2380
+	diagnose 1
+	says_not "$screen" etcd/isolate
+	type_in 'quorate run etcd/replace --input node=node2'
+	exits "$screen" 0
+	repaired "$keys" node1 node2
+	refuses can-join etcd/replace --input node=node1
+	refusal_names initial-advertise-peer-urls
+}
+
+@test "a member with a damaged database gets one start, and then the recovery is next" {
+	etcd_up 3
+	local keys
+	keys=$(contents node3)
+	lose_data node1
+	stop node2
+	on node2 "dd if=/dev/urandom of=$data/member/snap/db bs=4k count=4 conv=notrunc"
+	until_ 10 has_no_leader node3
+	type_in 'quorate run etcd/start'
+	exits "$screen" 11
+	diagnose 1
+	names "$screen" 'log ends with'
+	repair etcd/recover
+	repaired "$keys" node1 node2 node3
+}
+
+@test "of two survivors, the one with more data is kept" {
+	etcd_up 5
+	local keys
+	cut_peers node1
+	until_ 20 put node2 later 5
+	keys=$(contents node2)
+	lose_data node3 node4 node5
+	until_ 10 has_no_leader node2
+	until_ 10 has_no_leader node1
+	needs_discard node2 --input survivor=node1
+	heal_peers node1
+	# node1 can now report a leader for a moment (seen once with etcd 3.5). The likely cause is a late heartbeat.
+	sleep 5
+	until_ 10 has_no_leader node1
+	repair etcd/recover
+	repaired "$keys" node1 node2 node3 node4 node5
+	kept_old_data node1 node2
 }
 
 @test "the recovery works with TLS and client certificates, and clears an inherited alarm" {
@@ -153,36 +238,6 @@ teardown() { hosts_evidence; }
 	until_ 10 has_no_leader node1
 	repair etcd/recover
 	repaired "$keys" node1 node2 node3
-}
-
-@test "a majority runs, and only the peer ports are cut" {
-	etcd_up 3
-	cut_peers node1
-	until_ 10 has_no_leader node1
-	until_ 20 put node2 later 1
-	diagnose 1
-	says_not "$screen" etcd/recover
-	refused 'has a leader' 'quorate run etcd/recover --input survivor=node1 --attest node2,node2,node3,node3'
-	refused 'Repair the network' 'quorate run etcd/replace --input node=node1'
-
-	cut_peers node2
-	until_ 10 has_no_leader node2
-	until_ 10 has_no_leader node3
-	refused 'A majority of the members runs' 'quorate run etcd/recover'
-	heal_peers node1
-	heal_peers node2
-	until_ 20 agree node1 node2 node3
-}
-
-@test "a majority runs behind a partition that the operator cannot cross" {
-	etcd_up 3
-	"$lab" part node2 node3
-	until_ 10 has_no_leader node1
-	until_ 20 put node2 later 1
-	refused 'node2 and node3 may still be running' 'quorate run etcd/recover' 5
-	refused 'node3 may still be running' 'quorate run etcd/recover --attest node2' 5
-	"$lab" heal node2 node3
-	until_ 30 agree node1 node2 node3
 }
 
 @test "the longer log decides, and its large last write and the v2 keys stay after a power cut" {
@@ -203,59 +258,9 @@ teardown() { hosts_evidence; }
 	"$lab" start node2
 	until_ 30 unit_is node2 activating
 	type_in 'quorate plan etcd/recover --input started=true --input survivor=node1 --discard node2'
-	says "$screen" 'The log of node2 has'
+	names "$screen" 'log of node2'
 	type_in 'quorate run etcd/recover --input started=true'
 	exits "$screen" 0
 	repaired "$keys" node1 node2 node3
 	same precious on node3 ETCDCTL_API=2 etcdctl get /config
-}
-
-@test "a damaged log is given up only on request" {
-	etcd_up 3
-	local keys
-	keys=$(contents node1)
-	stop node1
-	lose_data node2 node3
-	on node1 "sed -i s,first/7,first/X, $data/member/wal/*.wal"
-	type_in 'quorate run etcd/recover --input started=true'
-	exits "$screen" 1
-	says "$screen" 'the data is unchanged'
-	type_in 'quorate run etcd/recover --input started=true --input replay=false'
-	exits "$screen" 0
-	says "$screen" 'Without the log'
-	repaired "$keys" node1 node2 node3
-}
-
-@test "a survivor that the operator has forced keeps its data, and an outdated peer URL does not remove it" {
-	etcd_up 3
-	local keys
-	keys=$(contents node1)
-	lose_data node2 node3
-	on node1 'echo ETCD_FORCE_NEW_CLUSTER=True >>/etc/default/etcd; systemctl restart etcd'
-	on node1 'sed -i s/CLUSTER=True/CLUSTER=False/ /etc/default/etcd; systemctl restart etcd'
-	on node1 "echo $(address_of node1) first.test | tee -a /etc/hosts"
-	on node2 "echo $(address_of node1) first.test | tee -a /etc/hosts"
-	ctl node1 member update "$(ctl node1 member list | cut -d , -f 1)" --peer-urls http://first.test:2380
-	diagnose 1
-	says_not "$screen" etcd/isolate
-	type_in 'quorate run etcd/replace --input node=node2'
-	exits "$screen" 0
-	repaired "$keys" node1 node2
-	refused 'The member list lacks' 'quorate run etcd/replace --input node=node1'
-}
-
-@test "a member with a damaged database gets one start, and then the recovery is next" {
-	etcd_up 3
-	local keys
-	keys=$(contents node3)
-	lose_data node1
-	stop node2
-	on node2 "dd if=/dev/urandom of=$data/member/snap/db bs=4k count=4 conv=notrunc"
-	until_ 10 has_no_leader node3
-	type_in 'quorate run etcd/start'
-	exits "$screen" 11
-	diagnose 1
-	says "$screen" 'its log ends with'
-	repair etcd/recover
-	repaired "$keys" node1 node2 node3
 }

@@ -26,11 +26,11 @@ with() { sed -i "s|system: etcd,|& with: { $1 },|" "$QUORATE_SITE"; }
 	ctl node1 auth enable
 	client_env=ETCDCTL_USER=root:sesame-4711
 	diagnose 1
-	says "$screen" 'needs a login'
+	names "$screen" 'needs a login'
 	echo wrong-word >"$QUORATE_LAB/password"
 	with "password: { from: 'file:$QUORATE_LAB/password' }"
 	diagnose 1
-	says "$screen" 'rejects'
+	names "$screen" rejects password
 	echo sesame-4711 >"$QUORATE_LAB/password"
 	on node1 'cp /usr/bin/etcdctl /usr/bin/real-etcdctl'
 	printf '#!/bin/sh\necho "$*" >>/var/tmp/arguments; exec real-etcdctl "$@"\n' | on node1 install /dev/stdin /usr/bin/etcdctl
@@ -50,10 +50,10 @@ with() { sed -i "s|system: etcd,|& with: { $1 },|" "$QUORATE_SITE"; }
 	lose_data node2
 	on node2 'echo "/dev/none /var/lib/etcd ext4 defaults" >/etc/fstab'
 	diagnose 1
-	says "$screen" 'mounted'
+	names "$screen" /etc/fstab 'mount /var/lib/etcd'
 	sed -i '/^  node3: /d' "$QUORATE_SITE"
 	diagnose 1
-	said "$screen" | xargs -d '\n' | tr -s ' ' | grep 'more members'
+	names "$screen" 'more members'
 }
 
 @test "a damaged backup changes no member, and a backup can replace a working cluster" {
@@ -61,27 +61,25 @@ with() { sed -i "s|system: etcd,|& with: { $1 },|" "$QUORATE_SITE"; }
 	local keys
 	keys=$(contents node1)
 	with "backups: $QUORATE_LAB/backups"
-	type_in 'quorate check --live'
-	exits "$screen" 1
-	says "$screen" 'accept-risk backup'
-	says "$screen" 'accept-risk cluster-state'
+	checks_live 1
+	has_problem backup
+	has_problem cluster-state
 	each sed -i s/=new/=existing/ /etc/default/etcd
 	type_in 'quorate run etcd/backup'
 	exits "$screen" 0
-	type_in 'quorate check --live'
-	exits "$screen" 0
-	says "$screen" 'all are lost +etcd/restore.* ready'
-	says "$screen" 'etcd/start +ready'
-	says "$screen" 'then etcd/replace'
+	checks_live 0
+	has_row '.check == "all-lost" and .runbook == "etcd/restore" and .result == "ready"'
+	has_row '.runbook == "etcd/start" and .result == "ready"'
+	has_row 'any(.then[]?; . == "etcd/replace")'
 	mv "$QUORATE_LAB"/backups/*.db "$QUORATE_LAB/backups/lab-etcd-$(date -ud '31 days ago' +%Y%m%dT%H%M%SZ).db"
-	type_in 'quorate check --live'
-	exits "$screen" 1
-	says "$screen" '31 days old'
+	checks_live 1
+	has_problem backup '31 days'
 	put node1 later 5
 	head -c 20000 "$QUORATE_LAB"/backups/*.db >"$QUORATE_LAB/cut.db"
-	refused 'A member has data' 'quorate run etcd/restore'
+	refuses no-data etcd/restore
 	local restore='quorate run etcd/restore --input overwrite=true --input max_age=40d --input node=node1 --discard node2,node3'
-	refused 'backup is damaged' "$restore --input file=$QUORATE_LAB/cut.db" 1
+	changes_nothing 1 "$restore --input file=$QUORATE_LAB/cut.db"
+	step_ended prepare.check failed
 	type_in "$restore"
 	exits "$screen" 0
 	repaired "$keys" node1 node2 node3
@@ -94,9 +92,9 @@ with() { sed -i "s|system: etcd,|& with: { $1 },|" "$QUORATE_SITE"; }
 	on node3 'sed -i /^ETCD_INITIAL_ADVERTISE/d /etc/default/etcd; systemctl restart etcd'
 	until_ 20 agree node1 node2 node3
 	diagnose 0
-	type_in 'quorate check --live'
-	says "$screen" 'has no backup'
-	says_not "$screen" 'copy needs|cannot be read'
+	checks_live 1
+	has_problem backup
+	has_ids problem "$(json_of live 'select(.type == "readiness").problems[].code')" '!runbook' '!plan' '!reading' '!file'
 	lose_data node3
 	repair etcd/replace
 	repaired "$keys" node1 node2 node3
@@ -110,11 +108,11 @@ with() { sed -i "s|system: etcd,|& with: { $1 },|" "$QUORATE_SITE"; }
 	each 'cd /etc/etcd && cp client.pem valid.pem &&
 		openssl x509 -in valid.pem -signkey client-key.pem -days -1 -out client.pem 2>/dev/null'
 	diagnose 1
-	says "$screen" 'certificate has expired'
+	names "$screen" certificate expired
 	each systemctl restart --no-block etcd
 	diagnose 1
-	says "$screen" 'Renew it'
-	says_not "$screen" 'Repair the network|etcd/recover'
+	says "$screen" renew
+	says_not "$screen" 'network|etcd/recover'
 	each 'cp /etc/etcd/valid.pem /etc/etcd/client.pem && systemctl restart --no-block etcd'
 	until_ 30 repaired "$keys" node1 node2 node3
 }

@@ -16,18 +16,6 @@ setup_file() {
 teardown_file() { lab_close; }
 teardown() { hosts_evidence; }
 
-@test "two of five members are replaced" {
-	etcd_up 5
-	local keys
-	keys=$(contents node1)
-	lose_data node2
-	on node4 "systemctl stop etcd; truncate -s 100 $data/member/snap/db"
-	until_ 20 ctl node1 endpoint health
-	follow_to_the_end
-	repaired "$keys" node1 node2 node3 node4 node5
-	kept_old_data node4
-}
-
 @test "a member that only the operator cannot reach stays in the cluster" {
 	etcd_up 3
 	local keys node
@@ -59,7 +47,7 @@ teardown() { hosts_evidence; }
 	on node3 "systemctl stop etcd; sed -i s/value/VALUE/g $data/member/snap/db; systemctl start etcd"
 	[[ $(contents node3) != "$keys" ]]
 	diagnose 1
-	says "$screen" 'different keys'
+	names "$screen" etcd/compare
 	type_in 'quorate run etcd/compare'
 	exits "$screen" 1
 	says "$screen" 'etcd/replace --input node=node3'
@@ -68,32 +56,18 @@ teardown() { hosts_evidence; }
 	repaired "$keys" node1 node2 node3
 }
 
-@test "the alarm CORRUPT leads to the replacement, and then to the command that clears it" {
-	etcd_up 3 ETCD_EXPERIMENTAL_CORRUPT_CHECK_TIME=2s
-	local keys node
-	keys=$(contents node1) node=$(hosts | grep -vx "$(leader node1 node2 node3)" | head -n 1)
-	on "$node" "systemctl stop etcd; sed -i s/value/VALUE/g $data/member/snap/db; systemctl start etcd"
-	until_ 20 eval 'ctl node1 alarm list | grep CORRUPT'
-	diagnose 1
-	says "$screen" etcd/compare
-	type_in "quorate run etcd/replace --input node=$node"
-	says "$screen" 'run: etcdctl alarm disarm'
-	ctl node1 alarm disarm
-	repaired "$keys" node1 node2 node3
-	diagnose 0
-}
-
 @test "a rolling restart is refused while a member is down, or has the force flag" {
 	etcd_up 3
 	stop node3
 	until_ 20 ctl node1 endpoint health
-	refused 'must lead or follow' 'quorate run etcd/restart'
-	refused 'majority' 'quorate run etcd/replace --input node=node1'
+	refuses all-work etcd/restart
+	changes_nothing 4 'quorate run etcd/replace --input node=node1'
+	names "$screen" etcd.availability
 	on node3 systemctl start etcd
 	on node2 'echo ETCD_FORCE_NEW_CLUSTER=true >>/etc/default/etcd'
 	diagnose 1
 	says "$screen" force-new-cluster
-	refused 'must lead or follow' 'quorate run etcd/restart'
+	refuses all-work etcd/restart
 }
 
 @test "a rolling restart stops at a member that does not start, and brings it back" {
@@ -107,6 +81,33 @@ teardown() { hosts_evidence; }
 	each 'sed -i /HEARTBEAT/d /etc/default/etcd'
 	type_in 'quorate resume last --retry --yes'
 	exits "$screen" 0
+}
+
+@test "two of five members are replaced" {
+	etcd_up 5
+	local keys
+	keys=$(contents node1)
+	lose_data node2
+	on node4 "systemctl stop etcd; truncate -s 100 $data/member/snap/db"
+	until_ 20 ctl node1 endpoint health
+	follow_to_the_end "$repair_command"
+	repaired "$keys" node1 node2 node3 node4 node5
+	kept_old_data node4
+}
+
+@test "the alarm CORRUPT leads to the replacement, and then to the command that clears it" {
+	etcd_up 3 ETCD_EXPERIMENTAL_CORRUPT_CHECK_TIME=2s
+	local keys node
+	keys=$(contents node1) node=$(hosts | grep -vx "$(leader node1 node2 node3)" | head -n 1)
+	on "$node" "systemctl stop etcd; sed -i s/value/VALUE/g $data/member/snap/db; systemctl start etcd"
+	until_ 20 eval 'ctl node1 alarm list | grep CORRUPT'
+	diagnose 1
+	says "$screen" etcd/compare
+	type_in "quorate run etcd/replace --input node=$node"
+	names "$screen" 'etcdctl alarm disarm'
+	ctl node1 alarm disarm
+	repaired "$keys" node1 node2 node3
+	diagnose 0
 }
 
 @test "space is freed after NOSPACE, despite three kills" {

@@ -4,6 +4,9 @@
 #
 # QUORATE_LAB_PRODUCTS=etcd-3.5 selects the newest 3.5 of tests/etcd/servers. The default is the machine's own etcd.
 
+# shellcheck source=tests/lab/clusters.bash
+. "$root/tests/lab/clusters.bash"
+
 data=/var/lib/etcd/default
 
 # Call this in setup_file().
@@ -20,6 +23,7 @@ etcd_prepare() {
 }
 
 # etcd_up COUNT [SETTING...]: gives the test a healthy cluster with 20 keys, and the operator a site.
+# Only three members without settings start from saved disks. Each other cluster deletes these disks, so put its test last.
 etcd_up() {
 	lab_need
 	if [[ $* = 3 && -z ${scheme-} ]]; then hosts_restore etcd_start 3; else etcd_start "$@"; fi
@@ -79,10 +83,10 @@ etcd_install() {
 	[[ -z ${scheme-} ]] || install_tls "$1"
 }
 
-# The site names only the machines and the system. The journal is where crash.bash expects it.
+# The site has a short confirmation, and no settings of the system. The journal is where crash.bash expects it.
 write_site() {
 	export QUORATE_SITE=$QUORATE_LAB/site.yaml
-	echo 'clusters: { etcd: { system: etcd, members: "${{ site.groups.hosts }}" } }' >>"$QUORATE_SITE"
+	echo 'clusters: { etcd: { system: etcd, confirm: 1s, members: "${{ site.groups.hosts }}" } }' >>"$QUORATE_SITE"
 }
 
 # ---- the cluster, as etcdctl sees it
@@ -177,10 +181,16 @@ diagnose() {
 	exits "$screen" "$1"
 }
 
+# A warning above the advice for the fault can suggest a backup.
+repair_command='^quorate (run|plan etcd/[^b])'
+plan_repair() { type_in "$(suggested | grep -m 1 -E "$repair_command")"; }
+
 # repair RUNBOOK [STATUS]: follows the commands from the diagnosis on. The last one must run RUNBOOK.
 # Then diagnose has STATUS or 0.
 repair() {
 	diagnose 1
+	plan_repair
+	exits "$screen" 0
 	follow '^quorate run'
 	same "$1" last_runbook
 	diagnose "${2:-0}"
@@ -191,7 +201,7 @@ last_runbook() { newest | head -n 1 | jq -r .runbook; }
 repair_killed() {
 	local words
 	diagnose 1
-	type_in "$(suggested | head -n 1)"
+	plan_repair
 	exits "$screen" 0
 	read -ra words < <(suggested | grep "^quorate run $1")
 	run_killed "${words[@]:2}"
@@ -199,13 +209,19 @@ repair_killed() {
 	diagnose 0
 }
 
-# refused REGEX COMMAND [STATUS]: the command must end with status 4, and must not stop or restart a member.
-refused() {
+# changes_nothing STATUS COMMAND: the command must end with this status, and must not stop or restart a member.
+changes_nothing() {
 	local before
 	before=$(units)
 	type_in "$2"
-	exits "$screen" "${3:-4}"
+	exits "$screen" "$1"
 	same "$before" units
-	said "$screen" | xargs -d '\n' | tr -s ' ' | grep -qE -- "$1"
 }
 units() { each 'systemctl show --value -p InvocationID -p UnitFileState -p ActiveState etcd'; }
+
+# needs_discard NODE OPTION...: a recovery with these options must ask for the longer log of this member.
+needs_discard() {
+	type_in "quorate plan etcd/recover ${*:2}"
+	exits "$screen" 5
+	names "$screen" "--discard $1" "log of $1"
+}

@@ -16,7 +16,5 @@ teardown() { hosts_evidence; }
 
 @test "two of three members have lost their data" {
 	etcd_up 3
-	sed -i 's/system: etcd,/& confirm: 1s,/' "$QUORATE_SITE" # the long set uses the default
-	"$lab" save
 	CRASHES=0 drill etcd/recover --case 'only one member keeps its data'
 }

@@ -5,6 +5,7 @@
 bats_require_minimum_version 1.5.0
 load ../scenario
 load ../hosts
+load ../clusters
 
 files=$BATS_TEST_DIRNAME/kubeadm
 manifest=/etc/kubernetes/manifests/etcd.yaml
@@ -46,11 +47,9 @@ diagnosis_is() { quorate_as diagnose diagnose && exits diagnose "$1"; }
 	same '' each 'command -v etcd etcdctl etcdutl || true'
 	diagnosis_is 0
 	runs etcd/backup
-	quorate_as live check --live
-	exits live 1
-	says live 'node1: initial-cluster lists only this member'
-	quorate_as live check --live --accept-risk no-founder
-	exits live 0
+	checks_live 1
+	has_problem no-founder node1
+	checks_live 0 --accept-risk no-founder
 }
 
 @test "diagnose reports a copy of the manifest that the kubelet can run" {

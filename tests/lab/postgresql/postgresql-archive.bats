@@ -55,18 +55,18 @@ fill_queue() {
 @test "WAL that the archive refuses stays in a named folder, and a new primary that cannot archive is no success" {
 	enable_archive
 	fill_queue
-	await_fault "repair archive_command. Evidence: the last try failed, 3 files wait, ${waiting[0]} for"
+	await_fault archive_command 'try failed' '3 files' "${waiting[0]}"
 	lose_primary_now
 	on node2 touch /srv/broken
 	type_in 'quorate run postgresql/failover --yes --input new=node2'
 	exits "$screen" 11
-	says_words 'node2 does not archive'
+	step_ended works.archives failed
 	on node2 rm /srv/broken
 	# Without room for copies, only the files before the checkpoint may move.
 	on node1 "printf '%s\n' '#!/bin/sh' 'echo 100 /' >/usr/local/bin/df; chmod +x /usr/local/bin/df"
 	type_in 'quorate run postgresql/rejoin --yes --input node=node1'
 	exits "$screen" 0
-	says_words "Files that stay in $data.unarchived-"
+	names "$screen" "$data.unarchived-"
 	on node1 "cd $data.unarchived-*; ls ${waiting[*]}; test ! -e $data/pg_wal/${waiting[0]}"
 	says_not "$screen" 'data\.sync'
 	works node2
@@ -80,7 +80,7 @@ fill_queue() {
 	on node1 "rm /srv/broken; mount --bind -o ro $data $data"
 	type_in 'quorate run postgresql/failover --yes'
 	exits "$screen" 0
-	says_not "$screen" 'failed +archive'
+	step_ended archive ok
 	on node1 "cd /srv/wal; ls ${waiting[*]}"
 }
 
@@ -89,7 +89,7 @@ fill_queue() {
 	lose_primary host
 	type_in 'quorate run postgresql/failover --yes --attest node1'
 	exits "$screen" 0
-	says_words 'take a new base backup'
+	names "$screen" 'base backup'
 	on node3 touch /srv/broken
 	sql node3 'create table later (); select from pg_switch_wal()'
 	power_on node1

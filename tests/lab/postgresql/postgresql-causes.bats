@@ -14,8 +14,7 @@ load postgresql
 sessions() {
 	on node1 "for _ in \$(seq $1); do systemd-run -q -p User=postgres $bin/psql -XAtq -U $2 -d postgres -c \"$3\"; done"
 }
-diagnoses() { type_in 'quorate diagnose' && says_words "$1"; }
-lacks_words() { ! said "$screen" | tr -s ' \n' ' ' | grep -E -- "$1"; }
+shows() { type_in 'quorate diagnose' && names "$screen" "$@"; }
 
 @test "a queue behind a lock is named, also when it has used the last connection of quorate" {
 	sql node1 'create user app; grant all on entries to app; alter system set max_connections = 10'
@@ -25,9 +24,9 @@ lacks_words() { ! said "$screen" | tr -s ' \n' ' ' | grep -E -- "$1"; }
 	until_ 10 same 1 sql node1 "select count(*) from pg_stat_activity where wait_event = 'PgSleep'"
 	holder=$(sql node1 "select pid from pg_stat_activity where wait_event = 'PgSleep'")
 	sessions 3 app 'table entries'
-	until_ 40 diagnoses "pg_terminate_backend($holder)"
+	until_ 40 shows "pg_terminate_backend($holder)"
 	sessions 3 app 'table entries'
-	await_fault 'no connection left for clients: 7 of 7'
+	await_fault 'no connection left' '7 of 7'
 	sessions 3 postgres 'table entries'
 	await_fault 'psql replication=database'
 	as_postgres node1 "$bin/psql -X replication=database -c 'select pg_terminate_backend($holder)'"
@@ -40,9 +39,9 @@ lacks_words() { ! said "$screen" | tr -s ' \n' ' ' | grep -E -- "$1"; }
 	on node3 'install -d -o postgres /srv/space'
 	sql node1 "create tablespace space location '/srv/space'"
 	on node1 'cd /srv/space; touch $(seq 100) 2>/dev/null || true'
-	await_fault 'has 0 free inodes'
+	await_fault ' 0 free inodes'
 	on node1 'cd /srv/space; rm -f $(seq 100); fallocate -l 8m dump'
-	await_fault 'has 0 kB of 8192 kB free'
+	await_fault ' 0 kB of 8192 kB'
 	on node1 'rm /srv/space/dump'
 	until_ 30 is_healthy
 }
@@ -51,25 +50,25 @@ lacks_words() { ! said "$screen" | tr -s ' \n' ' ' | grep -E -- "$1"; }
 	sql node1 "alter role postgres set statement_timeout = '1ms'; alter role postgres set default_transaction_read_only = on"
 	type_in 'quorate run postgresql/restart --yes'
 	exits "$screen" 0
-	type_in 'quorate diagnose'
-	exits "$screen" 0
-	lacks_words 'WARNING|logs? of'
+	diagnoses '!postgresql.server_log'
+	exits findings 0
+	same '' json_of findings 'select(.type == "finding").finding, .unchecked[]?'
 	on node1 kill -KILL "$(on node1 "pgrep -P \$(head -n 1 $data/postmaster.pid) -f walwriter")"
-	until_ 40 diagnoses 'was terminated by signal 9'
+	until_ 40 shows 'was terminated by signal 9'
 	on node3 "systemctl stop $unit; echo 'host all all samenet s3cret=1' >>$config/pg_hba.conf; systemctl start $unit || true"
 	await_fault 'could not load'
-	lacks_words s3cret
+	names_not "$screen" s3cret
 }
 
 @test "a read-only default of the database postgres is a fault only if no other database accepts writes" {
 	sql node1 'alter database postgres set default_transaction_read_only = on'
-	await_fault 'default_transaction_read_only is on'
+	await_fault default_transaction_read_only
 	as_postgres node1 "$bin/createdb --maintenance-db=template1 shop"
 	type_in 'quorate diagnose'
 	exits "$screen" 0
 	change() { as_postgres node1 "$bin/psql -X -d template1 $(printf -- '-c "%s" ' "$@")"; }
 	change 'alter database shop set default_transaction_read_only = true'
-	await_fault 'default_transaction_read_only is on'
+	await_fault default_transaction_read_only
 	change 'alter database shop reset all' 'alter system set default_transaction_read_only = on' 'select pg_reload_conf()'
-	await_fault 'default_transaction_read_only is on'
+	await_fault default_transaction_read_only
 }

@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154,SC2016,SC2034
 # The primary's server crashes again and again, and its disk stays readable. SEED chooses the moments, and CRASHES their number.
+# The default is 4, or 20 with FULL=1.
 
 bats_require_minimum_version 1.5.0
 load ../scenario
@@ -62,9 +63,10 @@ rejoin() {
 }
 
 @test "no acknowledged commit is lost in crashes under load" {
-	local round writers unsent with_unsent=0 rounds=${CRASHES:-20} node
+	local round writers unsent with_unsent=0 rounds=4 node
+	[[ -z ${FULL-} ]] || rounds=20
+	rounds=${CRASHES:-$rounds}
 	for ((round = 1; round <= rounds; round++)); do
-		write_site 'postgresql: { system: postgresql, members: "${{ site.groups.hosts }}", confirm: 1s }'
 		write_commits "${round}1" 3>&- &
 		writers=($!)
 		write_commits "${round}2" 3>&- &

@@ -24,10 +24,9 @@ stays_down() {
 	fail_over_with_loss
 	stays_down node1
 	type_in 'quorate diagnose'
-	says "$screen" 'is fenced'
+	names "$screen" 'is fenced'
 	says_not "$screen" postgresql/start
-	type_in 'quorate run postgresql/start'
-	exits "$screen" 4
+	refuses no-primary postgresql/start
 	type_in 'quorate run postgresql/rejoin --input node=node1 --discard node1'
 	exits "$screen" 0
 	grep -q 'pg_rewind: servers diverged' "$BATS_FILE_TMPDIR"/*.out
@@ -60,10 +59,10 @@ stays_down() {
 }
 
 @test "after a failover that has stopped before its promotion, the printed command removes the fence" {
-	sed -i 's/system: postgresql,/& confirm: 600s,/' "$QUORATE_SITE"
+	confirm_for 600s
 	lose_primary_now
 	quorate_start stopped run postgresql/failover --yes
-	once stopped 90 says stopped '^[0-9:]{8} .*has no leader'
+	once stopped 90 says stopped '^[0-9:]{8} .*no leader'
 	kill -INT "$(<"$BATS_FILE_TMPDIR/stopped.pid")"
 	quorate_end stopped
 	stays_down node1

@@ -34,6 +34,12 @@ use_red_hat_layout() {
 
 protect() { type_in "quorate run postgresql/protect $*" && exits "$screen" 0; }
 guard_says() { on node1 "journalctl --boot --unit $unit --output cat" | grep -F -- "$1"; }
+# A waiting guard prints the command that ends its wait.
+guard_waits_for() { guard_says "touch /run/quorate-guard-$unit.passed" | grep -F "$1 ("; }
+guard_has_fenced() { on node1 "grep 'node[23]' $data/recovery.conf"; }
+# Only a guard that has ended without an answer names a member.
+guard_had_all_answers() { guard_says 'quorate: ' | tail -n 1 | grep -vE 'node[23]'; }
+advice_to_protect() { json_of live 'select(.type == "readiness").warnings[].message' | grep -F postgresql/protect; }
 marks() {
 	each "sed -nE 's/^quorate.timeline = .([0-9]+) [0-9]+( (contested))?.\$/\1\3/p' $data/postgresql.auto.conf | grep . || echo none"
 }
@@ -51,11 +57,11 @@ fail_over_and_boot() {
 	"$lab" sever node1 node2
 	"$lab" sever node1 node3
 	"$lab" start node1
-	until_ 10 guard_says 'Waiting for node2'
+	until_ 10 guard_waits_for node2
 	control=$(hash_control_file)
 	run ! write node1 early
 	"$@"
-	until_ 10 guard_says 'would be a second primary'
+	until_ 10 guard_has_fenced
 	run ! write node1 late
 	run ! on node1 "systemctl start $unit"
 	same "$control" hash_control_file
@@ -65,7 +71,7 @@ fail_over_and_boot() {
 # The operator types the commands that quorate prints.
 rejoin_fenced_primary() {
 	type_in 'quorate diagnose'
-	says_words 'its boot guard has fenced it, because node'
+	names "$screen" 'boot guard' fenced 'timeline 2'
 	repair rejoin
 	works node3
 	is_healthy
@@ -73,16 +79,14 @@ rejoin_fenced_primary() {
 }
 
 @test "with Debian's layout, a replaced primary waits for its network, fences itself, and rejoins" {
-	type_in 'quorate check --live'
-	exits "$screen" 0
-	says_words 'run postgresql/protect'
+	checks_live 0
+	advice_to_protect
 	protect
-	type_in 'quorate check --live'
-	exits "$screen" 0
-	says_not "$screen" 'boots as a second'
+	checks_live 0
+	run ! advice_to_protect
 	see_wait_and_heal() {
 		type_in 'quorate diagnose'
-		says_words 'its boot guard waits for node2'
+		names "$screen" 'boot guard' 'for node2'
 		"$lab" heal node1
 	}
 	fail_over_and_boot see_wait_and_heal
@@ -95,7 +99,7 @@ rejoin_fenced_primary() {
 	protect
 	boot_primary
 	until_ 30 led_by node1
-	guard_says 'No member has replaced this primary'
+	guard_had_all_answers
 	reach_only_replica() { "$lab" heal node2; }
 	fail_over_and_boot reach_only_replica
 	rejoin_fenced_primary
@@ -117,7 +121,7 @@ rejoin_fenced_primary() {
 	sql node3 'select pg_promote()'
 	boot_primary
 	until_ 30 same primary role node1
-	guard_says 'No member has replaced this primary'
+	guard_had_all_answers
 }
 
 @test "a dead member and a wrong password only delay the primary, also with a short timeout of its unit" {
@@ -125,9 +129,9 @@ rejoin_fenced_primary() {
 	protect
 	power_off node3
 	boot_primary
-	until_ 10 guard_says 'Waiting for node3'
+	until_ 10 guard_waits_for node3
 	until_ 25 same primary role node1
-	guard_says 'without an answer from node3'
+	guard_says 'answer from node3'
 	power_on node3
 	until_ 30 led_by node1
 
@@ -137,9 +141,8 @@ rejoin_fenced_primary() {
 	until_ 10 same primary role node1
 	guard_says 'password authentication failed'
 	until_ 30 led_by node1
-	type_in 'quorate check --live'
-	exits "$screen" 1
-	says_words 'the boot guard would not work, because it gets no answer from node2'
+	checks_live 1
+	has_problem guard node2
 	protect
 	is_healthy
 	says_not "$screen" guard
@@ -157,6 +160,6 @@ rejoin_fenced_primary() {
 	power_off node2
 	"$lab" kill node3
 	power_on node1 node3
-	until_ 60 guard_says 'would be a second primary: node3'
+	until_ 60 guard_has_fenced
 	same 'down down primary' roles
 }

@@ -14,16 +14,17 @@ in_background() { on "$1" "systemd-run -q -p User=postgres $bin/psql -XAtq -c \"
 
 @test "a replay that is paused or held by a query is a fault, and fails the end of a run" {
 	sql node3 'select from pg_wal_replay_pause()'
-	await_fault 'a replica has paused its replay'
+	await_fault pg_wal_replay_resume
 	type_in 'quorate run postgresql/follow --yes'
 	exits "$screen" 11
-	says_words 'node3 has paused its replay'
+	misses works
+	names "$screen" 'node3 has paused'
 	sql node3 'select from pg_wal_replay_resume()'
 	configure node3 'max_standby_streaming_delay = -1'
 	in_background node3 'select pg_sleep(600) from entries limit 1'
 	until_ 10 same 1 sql node3 "select count(*) from pg_stat_activity where wait_event = 'PgSleep'"
 	sql node1 'alter table entries add column extra int'
-	await_fault 'a query holds the replay'
+	await_fault 'query holds'
 	sql node3 "select from pg_stat_activity, pg_terminate_backend(pid) where wait_event = 'PgSleep'"
 	until_ 30 is_healthy
 }
@@ -33,7 +34,7 @@ in_background() { on "$1" "systemd-run -q -p User=postgres $bin/psql -XAtq -c \"
 	configure node1 'wal_sender_timeout = 0'
 	on node2 kill -STOP "$(sql node2 'select pid from pg_stat_wal_receiver')"
 	in_background node1 "insert into entries values ('waits')"
-	await_fault 'does not confirm them'
+	await_fault synchronous_standby_names 'not confirm'
 }
 
 @test "a delayed replica is healthy before it connects, and neither delays a failover nor loses its delay" {

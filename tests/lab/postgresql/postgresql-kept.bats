@@ -31,8 +31,7 @@ abandon() {
 	put node3 new
 	kept=$(contents node3)
 	type_in 'quorate plan postgresql/resolve'
-	says_words 'To keep node1 ('
-	says "$screen" 'commits since they'
+	names "$screen" primary=node1 primary=node3 ' commits'
 	type_in 'quorate run postgresql/resolve --yes --input primary=node3 --discard node1,node2'
 	exits "$screen" 0
 	says "$screen" 'pg_rewind: servers diverged'
@@ -75,11 +74,12 @@ abandon() {
 		on node1 "cat >$bin/pg_rewind; chmod +x $bin/pg_rewind"
 	type_in 'quorate run postgresql/rejoin --yes --input node=node1 --discard node1'
 	exits "$screen" 1
-	says_words 'A copy of the old data does not fit'
+	step_ended data.keep failed
+	names "$screen" keep=false
 	says_not "$screen" 'servers diverged'
 	type_in 'quorate run postgresql/rejoin --yes --input node=node1 --discard node1'
 	exits "$screen" 0
-	says_words 'stays on node1, because it does not fit'
+	names "$screen" 'not fit'
 	same '' copies node1
 	works node3
 }
@@ -115,7 +115,7 @@ abandon() {
 	on node1 touch /run/go
 	quorate_end switch
 	exits switch 1
-	says switch 'node1 stays the primary'
+	step_ended promote.cancel failed
 	says_not switch --retry
 	same primary role node1
 	type_in 'quorate repair --yes --approve postgresql/rejoin'
@@ -133,14 +133,14 @@ abandon() {
 	await_loss
 	type_in 'quorate repair --yes'
 	exits "$screen" 5
-	says_words 'stopped cleanly'
+	names "$screen" postgresql/start@ 'stopped cleanly'
 	on node1 "systemctl start $unit"
 	until_ 60 led_by node1
 	lose_primary_now
 	on node1 "echo mistake >>$config/pg_hba.conf"
 	type_in 'quorate repair --yes'
 	exits "$screen" 5
-	says_words 'approve postgresql/failover@'
+	names "$screen" '--approve postgresql/failover@'
 }
 
 @test "after an interrupted pg_rewind, a new run names the copy of the first run" {
@@ -155,7 +155,7 @@ abandon() {
 	"$lab" start node1
 	type_in 'quorate run postgresql/rejoin --yes --input node=node1 --discard node1'
 	exits "$screen" 0
-	says_words 'No server can start with them'
+	names "$screen" 'Incomplete files'
 	same 100 read_copy node1 "select count(*) from entries where name like 'lost/%'"
 	works node3
 }
@@ -170,7 +170,7 @@ abandon() {
 		on node1 'cat >/usr/local/bin/systemctl; chmod +x /usr/local/bin/systemctl'
 	type_in 'quorate run postgresql/switchover --yes'
 	exits "$screen" 1
-	says_words 'so node1 is the primary again'
+	step_ended stop.report failed
 	until_ 30 led_by node1
 	works node1
 }
@@ -187,7 +187,7 @@ abandon() {
 	power_off node2
 	abandon switch # the run would wait for 5 minutes
 	type_in 'quorate repair --yes'
-	says_words 'postgresql/reinstate'
+	names "$screen" postgresql/reinstate
 	type_in 'quorate repair --yes --input node=node1 --approve postgresql/reinstate --attest node2'
 	same primary role node1
 	power_on node2

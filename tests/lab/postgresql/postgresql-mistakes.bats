@@ -40,7 +40,7 @@ is_found() {
 
 @test "a wrong down" {
 	plant system.yaml 's/^down: .*/down: status == 2/'
-	is_found "add it to 'down'" postgresql/failover --case crashes
+	is_found "to 'down'" postgresql/failover --case crashes
 }
 
 @test "a wrong user" {

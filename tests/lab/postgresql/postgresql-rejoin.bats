@@ -46,7 +46,7 @@ load postgresql
 	kept=$(contents node1)
 	repair rejoin
 	says_not "$screen" 'data\.sync'
-	says command-01 'inactive replication slot'
+	names command-01 pg_drop_replication_slot
 	works node1
 	is_healthy
 	type_in 'quorate run postgresql/rejoin --input node=node2 --input copy=true'
@@ -74,7 +74,7 @@ load postgresql
 	on node3 "systemctl stop $unit; mv $data /srv; echo '/dev/missing $data ext4 noauto' >/etc/fstab"
 	type_in 'quorate run postgresql/rejoin --input node=node3'
 	exits "$screen" 1
-	says "$screen" 'is not mounted'
+	names "$screen" /etc/fstab
 	on node3 "test ! -e $data"
 }
 
@@ -98,7 +98,7 @@ load postgresql
 	same 'down replica primary' roles
 	type_in 'quorate resume last --yes'
 	exits "$screen" 0
-	says "$screen" 'did not finish'
+	step_ended data.sync.copy ok
 	works node3
 	same before copies node1
 	same 11MB sql node1 'show work_mem'

@@ -29,6 +29,7 @@ lose_primary_for_good() { as_postgres node1 "touch $data/recovery.signal" && los
 
 @test "after kill -9 before and after the promotion, the next repair asks once and continues" {
 	lost=
+	confirm_for 10s
 	lose_primary_for_good
 	QUORATE=${OLD_QUORATE:-$QUORATE} repair_start 1
 	kill_in 1 postgresql/failover ^fence

@@ -49,10 +49,10 @@ archive_rows() {
 	echo "$name"
 }
 
-# test_restore STATUS TEXT [OPTIONS]
+# test_restore STATUS WORD [OPTIONS]
 test_restore() {
 	type_in "quorate run postgresql/test-restore ${3-}"
-	says_words "$2"
+	names "$screen" "$2"
 	exits "$screen" "$1"
 	leaves_nothing node1
 }
@@ -68,15 +68,17 @@ leaves_nothing() { same '' on "$1" "find /var/lib/postgresql /srv /tmp -name '*q
 	files=$(on node1 "find /srv/fast -type f -printf '%i %T@ %s\n'")
 	test_restore 0 'restore_check is true'
 	same "$files" on node1 "find /srv/fast -type f -printf '%i %T@ %s\n'"
-	type_in 'quorate check --live'
-	says_words 'the last restore test passed'
+	quorate_as live check --live -o json
+	has_row '.check == "backups" and (.note // "" | contains("passed"))'
 
 	hole=$(archive_rows one)
 	archive_rows two
 	on node1 "find /srv/repo/archive -name '$hole*' -delete"
-	test_restore 1 "it lacks the WAL file $hole"
+	test_restore 1 "$hole"
+	step_ended side.missed failed
+	names "$screen" gap
 	on node1 'for file in /srv/repo/backup/shop/2*/pg_data/base/1/1259; do echo damage | dd of=$file conv=notrunc; done'
-	test_restore 1 'If the backup is damaged'
+	test_restore 1 'backup is damaged'
 	same '' on node1 "find /srv/repo/archive -name '*.history*'"
 }
 
@@ -97,11 +99,11 @@ leaves_nothing() { same '' on "$1" "find /var/lib/postgresql /srv /tmp -name '*q
 	as_postgres node1 "$bin/psql -X -h $socket -c select"
 	run ask_copy "copy (select 1) to program '$bin/psql -X -h $socket -c select'"
 	[[ $output = *'exit code 2'* ]]
-	type_in 'quorate check --live'
-	says_words 'its process has died'
+	checks_live 1
+	has_problem lock
 
 	use_site 'base_backups: /srv/base'
-	test_restore 0 'No restore_check tests its data'
+	test_restore 0 'No restore_check'
 }
 
 @test "plain backups: a damaged backup, another system and a foreign timeline are named" {
@@ -110,11 +112,12 @@ leaves_nothing() { same '' on "$1" "find /var/lib/postgresql /srv /tmp -name '*q
 	sleep 1
 	take_backup two
 	on node1 'echo damage | dd of=/srv/base/two/base/1/1259 conv=notrunc'
-	test_restore 1 'start a new run with --input backup=one'
+	test_restore 1 '--input backup=one'
 	on node1 "printf '1\t%s\tno recovery target specified\n' $(sql node1 'select pg_current_wal_lsn()') >/srv/wal/00000002.history"
-	test_restore 0 'Production lacks it' '--input backup=one'
+	test_restore 0 'timeline 2' '--input backup=one'
 	on node1 'rm -r /srv/base/one; printf otherone | dd of=/srv/base/two/global/pg_control conv=notrunc'
-	test_restore 4 'another database'
+	refuses backup postgresql/test-restore
+	refusal_names 'system ID'
 }
 
 @test "a copy that does not fit is refused, and a growing copy stops before production's disk is full" {
@@ -123,10 +126,11 @@ leaves_nothing() { same '' on "$1" "find /var/lib/postgresql /srv /tmp -name '*q
 	on node1 'mkdir /srv/small; mount -t tmpfs -o size=24m none /srv/small'
 	each 'install -d -o postgres /srv/small/tables'
 	sql node1 "create tablespace small location '/srv/small/tables'"
-	test_restore 1 'A fifth of the disk of a running server stays free'
+	test_restore 1 'MB in /srv/small'
+	step_ended side.fetch failed
 	on node1 'mount -o remount,size=64m /srv/small'
 	sql node1 "create table large as select repeat('x', 1000) from generate_series(1, 30000)"
-	test_restore 1 'quorate has stopped the side copy'
+	test_restore 1 'MB left'
 }
 
 @test "restore_on gets the member's restore_command, and keeps its own server" {
@@ -165,12 +169,12 @@ leaves_nothing() { same '' on "$1" "find /var/lib/postgresql /srv /tmp -name '*q
 	as_postgres node1 "sh $data.quorate-side-restore/remove"
 	type_in 'quorate resume last --yes'
 	exits "$screen" 4
-	says_words 'Start this runbook again'
+	names "$screen" 'is gone'
 	same '' sed -n '/^  gone /p' "$BATS_FILE_TMPDIR/$screen.out"
 	same "$rows" sql node1 'select count(*) from entries'
 	type_in "$(grep -o 'quorate plan postgresql/restore .*' "$BATS_FILE_TMPDIR/$screen.out")"
 	exits "$screen" 0
-	says_words "$target"
+	names "$screen" "$target"
 	put node1 three
 	type_in "quorate run postgresql/restore --input before=$target --discard node1"
 	exits "$screen" 0

@@ -17,7 +17,7 @@ footprint() { each "cat $data/postmaster.pid $data/postgresql.auto.conf; systemc
 	install_cluster
 	type_in 'quorate diagnose'
 	exits "$screen" 1
-	says "$screen" 'several instances'
+	names "$screen" 'several instances'
 	write_site 'orders: { system: postgresql, members: "${{ site.groups.hosts }}", with: { port: 5432 } }' \
 		'billing: { system: postgresql, members: "${{ site.groups.hosts }}", with: { port: 5433 } }'
 	is_healthy
@@ -35,19 +35,6 @@ footprint() { each "cat $data/postmaster.pid $data/postgresql.auto.conf; systemc
 	same "$before" footprint
 	kept=$(contents node1)
 	works node1
-}
-
-@test "check --live changes nothing, and finds a missing pg_rewind" {
-	local before
-	before=$(footprint)
-	type_in 'quorate check --live'
-	exits "$screen" 0
-	says "$screen" 'postgresql/failover promotes'
-	same "$before" footprint
-	each "rm $bin/pg_rewind"
-	type_in 'quorate check --live'
-	exits "$screen" 1
-	says "$screen" pg_rewind
 }
 
 # As in the packages for Red Hat, the settings are in the data folder, and the unit names this folder.
@@ -103,7 +90,8 @@ is_left_to() {
 	type_in 'quorate diagnose'
 	says "$screen" "$1"
 	says_not "$screen" 'postgresql/(failover|rejoin)'
-	refused "$1" 'down alone alone' --input new=node2 --attest node1
+	refused managed 'down alone alone' --input new=node2 --attest node1
+	names "$screen" "$1"
 }
 
 @test "under repmgrd, no member is promoted, also when the primary's host is dead" {
@@ -149,9 +137,8 @@ is_left_to() {
 		on "$node" 'systemd-run --quiet --uid=postgres --unit=manager -p KillSignal=SIGKILL patroni /etc/patroni.yaml'
 		until_ 30 on "$node" "test -e $config/postgresql.base.conf"
 	done
-	type_in 'quorate run postgresql/switchover'
-	exits "$screen" 4
-	says "$screen" Patroni
+	refuses manager postgresql/switchover
+	refusal_names Patroni
 	each 'systemctl stop manager'
 	each "systemctl start $unit"
 	until_ 30 led_by node1

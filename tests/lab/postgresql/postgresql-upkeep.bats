@@ -12,6 +12,9 @@ load postgresql
 
 started() { sql "$1" 'select pg_postmaster_start_time()'; }
 
+# The stop prints this before it ends a connection. One test needs it and one forbids it, so a new wording cannot pass unnoticed.
+ends_connections='quorate ends'
+
 @test "a restart keeps a logical slot and unlogged rows, and a switchover names them" {
 	local before
 	configure node1 'wal_level = logical'
@@ -20,10 +23,9 @@ started() { sql "$1" 'select pg_postmaster_start_time()'; }
 	sql node1 "select from pg_create_logical_replication_slot('feed', 'pgoutput'); create database \"a=b\";
 		create unlogged table cache as select 1; create unlogged table empty (id int primary key)"
 	kept=$(contents node1) before=$(started node1)
-	type_in 'quorate run postgresql/switchover'
-	exits "$screen" 4
-	says_words 'the logical slot feed; the rows of the unlogged table postgres.public.cache.'
-	same "$before" started node1
+	refuses nothing-lost postgresql/switchover
+	refusal_names feed postgres.public.cache
+	names_not excerpt public.empty
 	type_in 'quorate run postgresql/restart'
 	exits "$screen" 0
 	[[ $(started node1) != "$before" ]]
@@ -41,13 +43,9 @@ started() { sql "$1" 'select pg_postmaster_start_time()'; }
 	until_ 30 led_by node1
 	put node1 second
 	sql node1 'select from pg_switch_wal()'
-	type_in 'quorate run postgresql/switchover'
-	exits "$screen" 4
-	says_words 'WAL files that the archive lacks'
-	type_in 'quorate run postgresql/restart'
-	exits "$screen" 4
-	says_words 'archiver makes no progress'
-	led_by node1
+	refuses nothing-lost postgresql/switchover
+	refusal_names 'WAL files'
+	refuses archiver postgresql/restart
 }
 
 # The subscriber reads 50 lines a second.
@@ -70,18 +68,15 @@ add_backlog() { sql node1 'create table big as select md5(generate_series(1, 100
 	add_backlog
 	quorate_end late
 	exits late 0
-	says late 'has not stopped within 30 s'
+	names late "$ends_connections"
 	[[ $(started node1) != "$before" ]]
 	same feed sql node1 "select slot_name from pg_replication_slots where slot_type = 'logical'"
 	works node1
 	on node1 "systemctl stop feed
 		systemd-run -q -u again -p User=postgres sh -c '$bin/pg_recvlogical -d postgres -S feed --start -f - | sleep 600'"
 	until_ 30 same t sql node1 "select active from pg_replication_slots where slot_name = 'feed'"
-	before=$(started node1)
-	type_in 'quorate run postgresql/restart'
-	exits "$screen" 4
-	says_words 'would wait for the subscriber feed'
-	same "$before" started node1
+	refuses delays postgresql/restart
+	refusal_names feed
 }
 
 @test "if a replica hangs during the stop of a switchover, the primary starts again" {
@@ -93,7 +88,7 @@ add_backlog() { sql node1 'create table big as select md5(generate_series(1, 100
 	on node3 "kill -STOP $receiver"
 	quorate_end slow
 	exits slow 1
-	says slow 'is the primary again'
+	step_ended stop.report failed
 	on node3 "kill -CONT $receiver"
 	until_ 30 led_by node1
 	works node1
@@ -113,8 +108,8 @@ add_backlog() { sql node1 'create table big as select md5(generate_series(1, 100
 	on node1 "systemd-run -q strace -o /dev/null -p $checkpointer -e inject=fsync:delay_enter=80s:when=2"
 	quorate_end slow
 	exits slow 0
-	says slow 'still writes its last checkpoint'
-	says_not slow 'quorate ends'
+	names slow 'still writes'
+	names_not slow "$ends_connections"
 	same 1 sql node1 'table cache'
 	works node1
 }

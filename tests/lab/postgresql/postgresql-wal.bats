@@ -44,7 +44,8 @@ newest_file() { sql node1 'select pg_walfile_name(pg_current_wal_lsn())'; }
 	on node1 "cd $data/pg_wal; cp -p $first /root; dd if=/dev/zero of=$first bs=8k seek=127 count=1 conv=notrunc"
 	quorate_as paused run postgresql/failover --yes
 	exits paused 5
-	says paused 'pg_waldump cannot read the WAL'
+	step_ended wal.move.apply failed
+	names paused pg_waldump
 	same 'down alone alone' roles
 	run=$(said paused | sed -n 's/.*quorate resume \([-0-9a-f]*\).*/\1/p' | tail -n 1)
 	on node1 "cp -p /root/$first $data/pg_wal"
@@ -72,7 +73,7 @@ newest_file() { sql node1 'select pg_walfile_name(pg_current_wal_lsn())'; }
 	on node1 "mv /root/pg_waldump $bin"
 	quorate_as resumed resume last --done unreadable --yes
 	exits resumed 4
-	says resumed 'Begin a new failover'
+	names resumed 'not planned'
 	type_in 'quorate run postgresql/failover --yes --input new=node2'
 	exits "$screen" 0
 	on node1 "printf '#!/bin/sh\n' >$bin/pg_waldump"
@@ -92,7 +93,7 @@ newest_file() { sql node1 'select pg_walfile_name(pg_current_wal_lsn())'; }
 	says "$screen" 'PANIC'
 	quorate_as full run postgresql/rejoin --yes --input copy=true
 	exits full 1
-	says full 'MB free, but needs.*--discard node3'
+	names full 'MB free' '--discard node3'
 	on node3 "diff -r /root/old/base $data/base"
 	quorate_as copied run postgresql/rejoin --yes --input copy=true --discard node3
 	exits copied 0
@@ -164,9 +165,9 @@ newest_file() { sql node1 'select pg_walfile_name(pg_current_wal_lsn())'; }
 		write_site "postgresql: { system: postgresql, members: [node3], with: $settings }"
 		type_in 'quorate diagnose'
 		exits "$screen" 1
-		said "$screen" | tr -s ' \n' ' ' | grep 'No unit of systemd runs the server in /srv/own'
+		names "$screen" /srv/own postgresql-own.service
 	done
-	said "$screen" | tr -s ' \n' ' ' | sed -n 's/.*with these lines: \(.*multi-user.target\)\. .*/\1\n/p' | sed 's/ | /\n/g' |
+	said "$screen" | tr -s ' \n' ' ' | sed -n 's/.*\(\[Service\].*multi-user.target\)\. .*/\1\n/p' | sed 's/ | /\n/g' |
 		on node3 'cat >/etc/systemd/system/postgresql-own.service'
 	as_postgres node3 "$bin/pg_ctl stop -D /srv/own"
 	on node3 "rm -r $config; systemctl enable --now postgresql-own"

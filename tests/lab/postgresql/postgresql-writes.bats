@@ -50,9 +50,10 @@ start_empty() {
 	lose_primary_now
 	type_in 'quorate run postgresql/failover --input new=node3'
 	exits "$screen" 1
-	says "$screen" 'commits wait'
+	step_ended commit failed
+	names "$screen" synchronous_standby_names
 	type_in 'quorate diagnose'
-	says "$screen" 'synchronous standby'
+	names "$screen" 'synchronous standby'
 	repair rejoin
 	works node3
 	is_healthy

@@ -47,7 +47,7 @@ postgresql_reset() {
 	note_runs
 	"$lab" reset
 	rm -rf "$QUORATE_LAB"/{journal,second}.db* "$QUORATE_LAB/runbooks"
-	write_site 'postgresql: { system: postgresql, members: "${{ site.groups.hosts }}" }'
+	write_site 'postgresql: { system: postgresql, members: "${{ site.groups.hosts }}", confirm: 1s }'
 	new_desk
 	until_ 30 led_by node1
 }
@@ -120,12 +120,9 @@ as_postgres() { on "$1" "cd /; runuser -u postgres -- $2 </dev/null"; }
 stop_sending() { on node1 kill -STOP "$(sql node1 "select string_agg(pid::text, ' ') from pg_stat_replication")"; }
 await_loss() { until_ 60 same 'down alone alone' roles; }
 
-# says_words TEXT: the last command has printed this text, with any line breaks.
-says_words() { said "$screen" | tr -s ' \n' ' ' | grep -qF -- "$1" || { said "$screen"; echo "it lacks: $1"; return 1; }; }
-
-# await_fault TEXT: diagnose must soon report a fault with this text.
-await_fault() { until_ 60 reports_fault "$1"; }
-reports_fault() { type_in 'quorate diagnose' && exits "$screen" 1 && says_words "$1"; }
+# await_fault WORD...: diagnose must soon report a fault, and name each word.
+await_fault() { until_ 60 reports_fault "$@"; }
+reports_fault() { type_in 'quorate diagnose' && exits "$screen" 1 && names "$screen" "$@"; }
 
 # Promotes node3 without the last commits of node1, so that node1 needs a rewind.
 fail_over_with_loss() {

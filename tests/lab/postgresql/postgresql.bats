@@ -29,10 +29,7 @@ load postgresql
 @test "a primary that refuses the login is not replaced" { primary_refuses_login; }
 @test "a primary that only the operator cannot reach is not replaced" { primary_is_hidden; }
 @test "the second of two operators is refused" { two_operators; }
-@test "a primary that returns during the confirmation stays the primary" {
-	sed -i 's/system: postgresql,/& confirm: 60s,/' "$QUORATE_SITE"
-	primary_returns_early
-}
+@test "a primary that returns during the confirmation stays the primary" { primary_returns_early; }
 
 @test "WAL that a replica has received but not replayed counts, and survives its promotion" {
 	configure node2 "primary_conninfo = 'postgresql://replicator:s3cret@$(address_of node1)/?application_name=uri'"
@@ -82,7 +79,8 @@ load postgresql
 	until_ 20 same 'primary alone alone' roles
 	crash node1
 	"$lab" heal node1 node2 node3
-	refused 'node2 is behind node1' 'down alone alone' --input new=node2 --input patience=0s
+	refused behind 'down alone alone' --input new=node2 --input patience=0s
+	names "$screen" '--discard node1'
 	type_in 'quorate run postgresql/failover --input new=node2'
 	exits "$screen" 0
 	works node2 node3

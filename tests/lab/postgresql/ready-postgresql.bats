@@ -17,18 +17,20 @@ files() {
 		-o ! -type d -printf '%p %s %T@\n' | sort
 	each 'find /tmp /dev/shm /run -xdev -iname "*quorate*"'
 }
+settings() { each "cat $data/postmaster.pid $data/postgresql.auto.conf"; }
 logins() { each 'journalctl --no-pager | grep -c "Accepted publickey" || true'; }
 
 @test "a healthy cluster is ready after one login for each host, and nothing changes" {
 	local before data_before counts
-	before=$(files) data_before=$(contents node1) counts=$(logins)
-	is_ready
+	before=$(files; settings) data_before=$(contents node1) counts=$(logins)
+	checks_live 0
 	same "$(for n in $counts; do echo $((n + 1)); done | xargs)" logins
-	says live 'node1 is lost +postgresql/failover promotes node2 or node3 +ready'
-	says live 'postgresql/rejoin +ready'
-	says live 'then postgresql/rejoin'
-	says live 'logins, journal and lock +ready'
-	same "$before" files
+	has_row '.check == "leader-lost" and .runbook == "postgresql/failover" and .result == "ready"'
+	has_row '.check == "leader-lost" and .promotes == ["node2", "node3"]'
+	has_row '.runbook == "postgresql/rejoin" and .result == "ready"'
+	has_row 'any(.then[]?; . == "postgresql/rejoin")'
+	has_row '.check == "site" and .result == "ready"'
+	same "$before" eval 'files; settings'
 	led_by node1
 	all_have "$data_before"
 	[[ ! -e $QUORATE_LAB/journal.db ]]
@@ -37,50 +39,61 @@ logins() { each 'journalctl --no-pager | grep -c "Accepted publickey" || true'; 
 
 @test "a removed ssh key is found" {
 	on node3 ': >/etc/lab/id.pub'
-	finds 'cannot log in to node3: .*Permission denied'
+	checks_live 1
+	has_problem login node3 'Permission denied'
 }
 
 @test "lost sudo rights are found, also if the reading does not need them" {
 	on node3 'echo "deploy ALL=(postgres) NOPASSWD: ALL" >/etc/sudoers.d/deploy'
-	finds 'cannot become root on node3'
-	on node3 'cat >>/etc/sudoers.d/deploy' <<<"$(said live | grep 'ALL=')"
-	is_ready
+	checks_live 1
+	has_problem sudo node3 '(root)'
+	on node3 'cat >>/etc/sudoers.d/deploy' <<<"$(json_of excerpt '.remedies[]?.line' | sort -u)"
+	checks_live 0
 }
 
 @test "a wrong address is found, and stops a drill" {
 	edit "$QUORATE_SITE" "s/address: $(address_of node3)/address: $(address_of node9)/"
-	finds "$(address_of node9) does not lead to node3"
-	says live "address: $(address_of node3)\$"
+	checks_live 1
+	has_problem address node3 "$(address_of node9)" "\"address: $(address_of node3)\""
 	quorate_as drill drill postgresql/switchover --yes
 	put_back
 	exits drill 4
-	says drill 'node3: its address .* may lead to another machine'
+	names drill '[wrong-address]' node3
 }
 
-@test "a missing program is found on a replica that is not the first choice" {
+@test "a missing program is found on a replica that is not the first choice, and so is a missing pg_rewind" {
 	on node3 'rm /usr/bin/timeout'
-	finds 'the program timeout is missing on node3$'
+	checks_live 1
+	has_problem program timeout node3
+	names_not excerpt node1 node2
+	each "rm $bin/pg_rewind"
+	checks_live 1
+	excerpt live 'select(.type == "readiness").problems[].message'
+	names excerpt pg_rewind
 }
 
 @test "a broken script is found" {
 	copy_system
 	echo 'if true; then' >>"$QUORATE_LAB/runbooks/postgresql/scripts/promote.sh"
-	finds 'promote.sh:[0-9]+: syntax error'
+	checks_live 1
+	has_problem script promote.sh:
 }
 
 @test "a missing secret is found" {
 	echo 'inputs: { token: { type: secret, from: "file:token" } }
 steps: [{ on: node1, command: [cat], stdin: "${{ inputs.token }}" }]' >"$QUORATE_LAB/notify.yaml"
 	echo a-long-token >"$QUORATE_LAB/token"
-	is_ready
+	checks_live 0
 	rm "$QUORATE_LAB/token"
-	finds "the input 'token' is missing. file:token"
+	checks_live 1
+	has_problem secret file:token
 	rm "$QUORATE_LAB/notify.yaml"
 }
 
 @test "a host that hangs delays the check only once" {
 	local began=$SECONDS
 	on node3 'echo "sleep 600" >/etc/ssh/sshrc'
-	finds 'cannot log in to node3: .*timeout'
+	checks_live 1
+	has_problem login node3
 	((SECONDS - began < 60))
 }

@@ -16,24 +16,27 @@ answers() { same PONG cli ping; }
 restart() { on node1 "systemctl restart $unit"; until_ 20 answers; }
 
 # The package's defaults: snapshots, no password, and only the loopback address.
-setup() {
-	unset REDISCLI_AUTH
-	lab_need
+install_single() {
 	hosts_up 1 redis-server
 	lab_need
 	on node1 "systemctl enable --quiet --now $unit"
 	copy_example
+}
+
+setup() {
+	unset REDISCLI_AUTH
+	hosts_restore install_single
+	new_desk
 	until_ 20 answers
 	cli mset "$(seq -f 'first/%g value' 100 | xargs)"
 }
 
-# shows STATUS [TEXT...]: what diagnose says. VERBOSE=1 prints the screen.
+# shows STATUS [WORD...]: the screen of diagnose has each word. VERBOSE=1 prints the screen.
 shows() {
-	local text
 	type_in 'quorate diagnose'
 	[[ -z ${VERBOSE-} ]] || said "$screen" | sed 's/^/#   /' >&3
 	exits "$screen" "$1"
-	for text in "${@:2}"; do tells "$text"; done
+	names "$screen" "${@:2}"
 	says_not "$screen" 'replica|s3cret|could not'
 }
 is_quiet() { shows 0; says_not "$screen" WARNING; }
@@ -46,14 +49,14 @@ hold() {
 @test "memory, connections and descriptors run out" {
 	is_quiet
 	cli config set maxmemory 500kb
-	shows 1 'refuses writes, because it has reached maxmemory: .*noeviction'
+	shows 1 'maxmemory-policy noeviction'
 	cli config set maxmemory 0 maxclients 40
 	hold 37
-	shows 0 'soon refuse connections at maxclients \(37 of 40\)'
+	shows 0 maxclients '37 of 40'
 	cli config set maxclients 30
-	shows 1 'reached maxclients: 37 of 37 connections come from 127.0.0.1' 'Restart the client'
+	shows 1 maxclients '37 of 37' 127.0.0.1 'Restart the client'
 	on node1 'systemctl stop holder; prlimit --nofile=5: --pid $(pidof redis-server)'
-	shows 1 'no file descriptor left' 'Raise the limit'
+	shows 1 'file descriptor' LimitNOFILE 'prlimit --nofile='
 	on node1 "$(said "$screen" | tr -s ' \n' ' ' | grep -oE 'prlimit --nofile=[0-9]+ --pid [0-9]+')"
 	is_quiet
 }
@@ -62,24 +65,24 @@ hold() {
 	cli config set busy-reply-threshold 100 maxclients 100
 	on node1 "systemd-run -q redis-cli eval 'while true do end' 0"
 	until_ 20 eval 'cli ping 2>&1 | grep BUSY'
-	shows 1 'a script blocks Redis' 'SCRIPT KILL'
+	shows 1 BUSY 'SCRIPT KILL'
 	cli script kill
 	cli client pause 900000 write
-	shows 1 'no write within 3 s' 'CLIENT UNPAUSE'
+	shows 1 'CLIENT UNPAUSE'
 	cli client unpause
 	on node1 "systemctl kill -s STOP $unit"
 	shows 1 'kill -CONT'
 	on node1 "systemctl kill -s CONT $unit"
 	run ! cli auth shop s3cret
-	shows 0 'SLOWLOG on node1 says.*EVAL has blocked' 'wrong user or password'
+	shows 0 SLOWLOG EVAL 'wrong user'
 }
 
 @test "a server cannot save" {
 	on node1 'chmod 500 /var/lib/redis'
 	cli bgsave
-	shows 1 'cannot save its data \(MISCONF\)' 'Permission denied'
+	shows 1 '(MISCONF)' 'Permission denied'
 	cli config set stop-writes-on-bgsave-error no
-	shows 1 'cannot save its data: BGSAVE has failed'
+	shows 1 'BGSAVE has failed'
 	on node1 "chmod 750 /var/lib/redis; systemctl stop $unit"
 	on node1 "mount -t tmpfs -o size=20m,nr_inodes=50,uid=redis tmpfs /var/lib/redis"
 	restart
@@ -87,23 +90,24 @@ hold() {
 	shows 1 'no free inodes'
 	on node1 'cd /var/lib/redis; rm [0-9]*; ! cat /dev/zero >filler'
 	cli bgsave
-	shows 1 'is full, so the primary refuses writes' 'No space left'
+	shows 1 '/var/lib/redis is full' '(MISCONF)' 'No space left'
 }
 
 @test "a restart with appendonly is a risk before, and a fault afterwards, whose advice saves the snapshot" {
 	on node1 "echo 'appendonly yes' >>$config"
-	shows 0 'a restart would lose the keys' 'CONFIG SET appendonly yes'
+	shows 0 WARNING 'CONFIG SET appendonly yes'
 	restart
 	cli set session 1
-	shows 1 'dump.rdb has 100 keys' 'First save the file'
+	shows 1 dump.rdb '100 keys' 'cp -p'
 	on node1 "$(said "$screen" | tr -s ' \n' ' ' | grep -oE 'cp -p [^ ]+ [^ ]+\.saved[-0-9]+')"
-	shows 1 'The file is safe as'
+	shows 1 dump.rdb.saved- redis/restore
+	names_not "$screen" 'cp -p'
 	restart
 	on node1 'redis-check-rdb /var/lib/redis/dump.rdb.saved-* | grep "100 keys read"'
 	on node1 "systemctl stop $unit; cd /var/lib/redis; sleep 3; cp dump.rdb.saved-* dump.rdb"
 	restart
 	cli set session 2
-	shows 1 'dump.rdb has 100 keys'
+	shows 1 dump.rdb '100 keys'
 }
 
 @test "FLUSHALL and expired keys give no fault" {
@@ -117,7 +121,7 @@ hold() {
 	restart
 	is_quiet
 	cli flushall
-	shows 0 'a client has sent FLUSHALL'
+	shows 0 WARNING FLUSHALL
 	restart
 	is_quiet
 }
@@ -126,14 +130,16 @@ hold() {
 	cli save
 	on node1 "systemctl kill -s KILL $unit"
 	until_ 20 answers
-	shows 0 'Main process exited, code=killed' "no client has used the keys since the start, and 'bind'"
+	shows 0 'Main process exited, code=killed' "'bind'"
 	printf '[Service]\nRestart=no\n' | on node1 "install -D -m 644 /dev/stdin /run/systemd/system/$unit.service.d/once.conf"
 	on node1 "systemctl daemon-reload; systemctl kill -s KILL $unit"
 	type_in 'quorate repair --yes'
 	exits "$screen" 0
 	same 100 cli dbsize
 	on node1 "systemctl stop $unit; echo 'maxmemory s3cret' >>$config; ! systemctl start $unit"
-	shows 1 'line [0-9]+ of the configuration.* must be a memory value'
+	shows 1 'must be a memory value'
+	tells 'line [0-9]+'
 	on node1 "sed -i '\$d' $config; echo junk >/var/lib/redis/dump.rdb; ! systemctl start $unit"
-	shows 1 'The log of node1 says.*(Short read|Wrong signature|Fatal error loading)'
+	shows 1
+	tells 'Short read|Wrong signature|Fatal error loading'
 }

@@ -34,7 +34,7 @@ kill_primary() {
 	on node1 "systemctl stop $unit"
 	until_ 10 same 'down alone alone' roles
 	repairs 5 --yes
-	tells 'stopped cleanly'
+	names "$screen" 'stopped cleanly'
 	same 'down alone alone' roles
 	repairs 0 --approve "$(approval start)"
 	works node1
@@ -43,7 +43,7 @@ kill_primary() {
 	repairs 5 --yes
 	tells 'ROUND 1 redis/start.* ROUND 2 redis/failover'
 	repairs 0 --approve "$(approval failover)" --approve redis/rejoin --yes
-	says_not "$screen" 'ROUND.*redis/start with'
+	says_not "$screen" '^ROUND +[0-9]+ +redis/start'
 	works node2
 }
 
@@ -55,12 +55,12 @@ kill_primary() {
 	kept=$(contents node1)
 	repairs 5 --yes
 	says_not "$screen" replica-announce-ip
-	tells 'To keep node1 \(300 keys, [^)]*B\).* To keep node3 \(101 keys'
+	tells 'node1 \(300 keys, [^)]*B\).* node3 \(101 keys'
 	repairs 0 --input primary=node1 --discard node3 --approve redis/resolve
 	works node1
-	tells 'kept node3: /var/lib/redis/before-[^ ]* has the old data'
+	names "$screen" 'kept node3: /var/lib/redis/before-'
 	reader=$(said "$screen" | tr -s ' \n' ' ' |
-		sed -E 's/.*To read it: ([^;]*); (sudo -u redis [^ ]* -s [^ ]*sock)\..*/\1; sleep 2; \2/')
+		sed -E 's/.*(sudo -u redis [^ ]* [^ ]*read\.conf); (sudo -u redis [^ ]* -s [^ ]*sock).*/\1; sleep 2; \2/')
 	same precious on node3 "$reader get only-here"
 	same redis on node3 'stat -c %U /var/lib/redis/before-*/read.pid'
 	on node3 "${reader##*;} shutdown"
@@ -68,7 +68,7 @@ kill_primary() {
 	on node3 'rm -r /var/lib/redis/before-*'
 	type_in 'quorate run redis/rejoin --input node=node3 --input keep=false --discard node3'
 	exits "$screen" 0
-	tells 'No copy stays, because of keep=false'
+	names "$screen" 'No copy' keep=false
 	on node3 '! ls -d /var/lib/redis/before-*'
 	works node1
 }
@@ -80,10 +80,10 @@ kill_primary() {
 	cli node3 replicaof no one
 	on node3 "head -c 2M /dev/urandom | REDISCLI_AUTH=\"$REDISCLI_AUTH\" redis-cli -x set large"
 	type_in 'quorate plan redis/resolve --input primary=node1 --discard node3'
-	says_not "$screen" 'No copy'
+	names_not "$screen" 'No copy'
 	on node3 'head -c 15M /dev/zero >/var/lib/redis/other'
 	repairs 5 --input primary=node1 --discard node3 --approve redis/resolve@show
-	tells 'No copy stays, because less than a fifth of its disk would stay free'
+	names "$screen" 'No copy' fifth
 	repairs 0 --input primary=node1 --discard node3 --approve "$(approval resolve)"
 	on node3 '! ls -d /var/lib/redis/before-*'
 	works node1
@@ -108,7 +108,7 @@ switch_over() {
 @test "a switchover goes back if the host of the replica dies" {
 	kept=$(contents node1)
 	switch_over "$lab" sever node1 node2
-	tells 'node1 is still the primary'
+	step_ended hand_over.hand_over.report failed
 	on node1 '! grep ^replicaof /etc/redis/redis.conf && grep -q "FAILOVER.*manually aborted" /var/log/redis/redis-server.log'
 	until_ 20 led_by node1 node3
 	works node1 node3
@@ -117,11 +117,12 @@ switch_over() {
 @test "a switchover goes back only after a replica that hangs has stopped" {
 	kept=$(contents node1)
 	switch_over on node2 "systemctl kill -s STOP $unit"
-	tells 'node2 can have taken over'
+	step_ended hand_over.hand_over.doubt failed
+	names "$screen" 'still paused'
 	crash node2
 	quorate_as switchover resume last --retry --yes
 	exits switchover 1
-	tells 'node1 is still the primary'
+	step_ended hand_over.hand_over.report failed
 	on node1 '! grep ^replicaof /etc/redis/redis.conf'
 	until_ 20 led_by node1 node3
 	works node1 node3
@@ -132,7 +133,8 @@ switch_over() {
 	on node2 "systemd-run -q sh -c 'until [ -e /run/reject ]; do sleep 0.1; done; sleep 5;" \
 		"iptables -I INPUT -s $(address_of node1) -p tcp -j REJECT --reject-with tcp-reset; systemctl kill -s CONT $unit'"
 	switch_over on node2 "systemctl kill -s STOP $unit; touch /run/reject"
-	tells 'node2 can have taken over'
+	step_ended hand_over.hand_over.doubt failed
+	names "$screen" 'still paused'
 	same alone role node1
 	on node2 'iptables -D INPUT 1'
 	until_ 30 eval 'cli node1 info replication | grep no-failover'

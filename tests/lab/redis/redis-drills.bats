@@ -8,16 +8,20 @@ load ../hosts
 load ../primary
 load redis
 
-setup_file() {
+setup_file() { lab_claim "$QUORATE"; }
+setup() {
+	hosts_restore install_cluster
+	until_ 30 led_by node1
+}
+
+install_cluster() {
 	local node
 	hosts_up 3 redis-server
-	[[ -z $WHY_NOT ]] || return 0
+	lab_need
 	for node in $(hosts); do install_server "$node"; done
 	until_ 30 led_by node1
-	echo 'clusters: { redis: { system: redis, members: "${{ site.groups.hosts }}" } }' >>"$QUORATE_LAB/site.yaml"
-	"$lab" save
+	echo 'clusters: { redis: { system: redis, members: "${{ site.groups.hosts }}", confirm: 1s } }' >>"$QUORATE_LAB/site.yaml"
 }
-setup() { lab_need && "$lab" reset; } # a failed case leaves its fault
 
 @test "the drills of failover pass" { drill redis/failover; }
 @test "the drills of rejoin pass" { drill redis/rejoin; }

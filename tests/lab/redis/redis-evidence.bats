@@ -34,8 +34,8 @@ set_password() {
 	quorate_as choices repair --yes
 	screen=choices
 	exits choices 5
-	tells 'To promote node2 \(100 keys, no link since its start .* files changed'
-	tells 'To promote node3 \(200 keys[^:]*: quorate repair [^:]*--input new=node3 --discard node2'
+	tells 'node2 \(100 keys, no link .* files changed'
+	tells 'node3 \(200 keys[^:]*: quorate repair [^:]*--input new=node3 --discard node2'
 	quorate_as chosen repair --input new=node3 --discard node2 --attest node1 --approve redis/failover
 	works node3 node2
 	on node2 'grep -rq first/100 /var/lib/redis/before-*'
@@ -49,9 +49,7 @@ set_password() {
 	on node3 "systemctl start --no-block $unit"
 	until_ 60 on node1 '[ $(grep -c overcoming /var/log/redis/redis-server.log) -ge 4 ]'
 	type_in 'quorate diagnose'
-	tells 'ends at client-output-buffer-limit'
-	tells 'a replica begins one full copy after the other'
-	tells 'The log of node1 says[^:]*: Client addr'
+	names "$screen" client-output-buffer-limit 'one full copy' 'Client addr'
 	says_not "$screen" 'redis/rejoin|stop node1'
 	cli node1 "config set client-output-buffer-limit 'replica 2gb 0 0' rdb-key-save-delay 0"
 	on node1 systemctl stop load
@@ -71,12 +69,12 @@ set_password() {
 	REDISCLI_AUTH=replicas same primary role node3
 	REDISCLI_AUTH=replicas same replica role node2
 	type_in 'env -u REDISCLI_AUTH quorate diagnose'
-	tells 'After a restart, node3 would refuse a password that it accepts now'
+	names "$screen" 'ACL SAVE'
 	cli node3 config rewrite
 	on node3 "systemctl restart $unit"
 	write node3 after-restart
 	type_in 'env -u REDISCLI_AUTH quorate diagnose'
-	says_not "$screen" 'After a restart'
+	names_not "$screen" 'ACL SAVE'
 }
 
 @test "a revoked password in masterauth stays revoked, unless the operator confirms it" {
@@ -85,13 +83,12 @@ set_password() {
 	export REDISCLI_AUTH=changed
 	power_off node1
 	until_ 20 same 'down alone alone' roles
-	type_in 'quorate plan redis/failover --input new=node3 --input accept_masterauth=true'
-	says "$screen" 'also accept the password'
+	type_in 'quorate plan redis/failover --input new=node3 --input accept_masterauth=true -o json'
+	same password json_of "$screen" '.lines[]? | select(.path == "password" and .will != "skip").path'
 	type_in 'quorate run redis/failover --input new=node3 --attest node1'
 	exits "$screen" 11
 	same "$(address_of node3)" source_of node2
-	tells 'node3 refuses the masterauth of node2'
-	tells 'accept_masterauth=true'
+	names "$screen" 'masterauth of node2' accept_masterauth=true
 	write node3 after-failover
 	REDISCLI_AUTH=$revoked run ! write node3 revoked
 }
@@ -104,7 +101,8 @@ set_password() {
 	lose_primary_now
 	type_in 'quorate run redis/failover --input new=node3'
 	exits "$screen" 11
-	tells 'refuses users or passwords that node1 has: billing, shop\.'
+	misses users
+	names "$screen" ': billing, shop.'
 	works node3 node2
 }
 
@@ -113,24 +111,22 @@ set_password() {
 	crash node2
 	until_ 20 on node3 "systemctl is-failed $unit"
 	type_in 'quorate diagnose'
-	tells 'node2: ended by signal 9'
-	tells 'node3 is down \(line [0-9]+ of the configuration'
+	tells 'node2: [^:]*signal 9'
+	tells 'node3[^(]*\(line [0-9]+'
 	says_not "$screen" s3cret
 	# A client gets a reset only during a failing start, which is too short for a test.
 	on node3 'cp -L /usr/bin/redis-cli /usr/bin/real-cli; rm /usr/bin/redis-cli'
 	printf '%s\n' '#!/bin/sh' 'mkdir /run/reset 2>/dev/null || exec real-cli "$@"' \
 		'echo "Error: Connection reset by peer" >&2; exit 1' | on node3 'install /dev/stdin /usr/bin/redis-cli'
-	type_in 'quorate diagnose'
+	diagnoses redis.member_down '!redis.member_unknown'
 	on node3 'test -d /run/reset'
-	says_not "$screen" 'unknown role'
-	tells 'line [0-9]+ of the configuration'
+	says findings '"finding".*node3.*line [0-9]+'
 }
 
 @test "a port that always resets its connections does not count as a stopped server" {
 	echo '$s = IO::Socket::INET->new(LocalPort => 6379, Listen => 5, ReuseAddr => 1); while ($c = $s->accept) { close $c }' |
 		on node3 "cat >/run/reset.pl; systemctl stop $unit; systemd-run --quiet perl -MIO::Socket::INET /run/reset.pl"
 	until_ 20 eval "cli node3 ping 2>&1 | grep -E 'reset|closed'"
-	type_in 'quorate diagnose'
-	tells 'node3.*(Connection reset|closed the connection)'
-	tells 'unknown role'
+	diagnoses redis.member_unknown '!redis.member_down'
+	says findings '"finding".*node3.*(Connection reset|closed the connection)'
 }

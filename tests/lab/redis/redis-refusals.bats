@@ -14,7 +14,7 @@ load redis
 	sed -i 's/^    # with:.*/    with: { port: 6380 }/' "$QUORATE_SITE"
 	crash node2
 	type_in 'quorate diagnose'
-	says "$screen" 'No Redis server'
+	names "$screen" 'port 6380'
 	says_not "$screen" redis/rejoin
 }
 
@@ -22,9 +22,10 @@ load redis
 is_left_to() {
 	type_in 'quorate diagnose'
 	exits "$screen" 1
-	says "$screen" "$1 manages"
+	names "$screen" "$1"
 	says_not "$screen" redis/failover
-	refused "$1 manages this cluster" "$2" --input new=node2
+	refused managed "$2" --input new=node2
+	names "$screen" "$1"
 }
 
 @test "Sentinel is noticed while the primary is down" {
@@ -40,8 +41,8 @@ is_left_to() {
 	on node1 "echo 'cluster-enabled yes' >>/etc/redis/redis.conf"
 	is_left_to 'Redis Cluster' 'down alone alone'
 	on node1 "systemctl reset-failed; systemctl start $unit"
-	type_in 'quorate diagnose'
-	says "$screen" 'Redis Cluster manages'
+	diagnoses redis.managed_elsewhere
+	names findings 'Redis Cluster'
 }
 
 @test "a server in a container is refused while it runs, and while it is stopped" {
@@ -67,7 +68,8 @@ is_left_to() {
 	printf '%s\n' '[Service]' ExecStart= "ExecStart=$server --replicaof $(address_of node1) 6379" |
 		on node2 "install -D /dev/stdin /etc/systemd/system/$unit.service.d/role.conf; systemctl daemon-reload"
 	lose_primary_now
-	refused 'role in its command line' 'down alone alone' --input new=node2
+	refuses role redis/failover --input new=node2
+	refusal_names daemon-reload replicaof
 	type_in 'quorate run redis/failover --input new=node3'
 	exits "$screen" 0
 	same 'down alone primary' roles
@@ -83,10 +85,10 @@ is_left_to() {
 	sed -i "s/^    # with:.*/    with: { unit: $unit }/" "$QUORATE_SITE"
 	type_in 'quorate check --live'
 	exits "$screen" 1
-	for text in "redis-server@other.service also reads $config" "node2 writes $config before each start" \
-		'restart of node3 would change bind' 'would start with /tmp' 'gone.conf is missing'; do
+	for text in "also reads $config" "node2 writes $config" 'change bind' 'with /tmp' 'gone.conf is missing'; do
 		same 1 eval "said $screen | tr -s ' \n' ' ' | grep -oF '$text' | wc -l"
 	done
+	names "$screen" redis-server@other.service
 }
 
 @test "a member that starts as a primary against its file is fenced again" {
@@ -94,7 +96,8 @@ is_left_to() {
 		on node3 "install -D /dev/stdin /etc/systemd/system/$unit.service.d/edit.conf; systemctl daemon-reload"
 	type_in 'quorate run redis/rejoin --input node=node3'
 	exits "$screen" 1
-	says "$screen" 'has fenced it again'
+	step_ended start.start_replica failed
+	names "$screen" 'fenced it again'
 	same 'primary replica down' roles
 }
 
@@ -114,7 +117,7 @@ is_left_to() {
 	on node3 'systemd-run --quiet --scope redis-server /opt/own.conf --daemonize yes'
 	until_ 20 led_by node1
 	type_in 'quorate check --live'
-	says "$screen" 'without a systemd unit'
+	names "$screen" 'without a systemd'
 	says_not "$screen" 'systemctl start'
 	type_in 'quorate diagnose'
 	says "$screen" /opt/own.conf
@@ -128,11 +131,8 @@ is_left_to() {
 	cli node1 config set min-replicas-to-write 1
 	cli node1 config set appendonly no
 	type_in 'quorate check --live -v'
-	said "$screen" | tr -s ' \n' ' ' >"$desk/text"
-	grep -F 'does not start when node3 boots' "$desk/text"
-	grep -F 'on node2: min-replicas-to-write 1' "$desk/text"
-	grep -F 'would read only append-only files' "$desk/text"
-	command=$(grep -oE "chown [^;]*; systemctl enable --now $unit" "$desk/text" | head -n 1)
+	names "$screen" 'node3 boots' 'node2: min-replicas-to-write 1' 'only append-only files'
+	command=$(said "$screen" | tr -s ' \n' ' ' | grep -oE "chown [^;]*; systemctl enable --now $unit" | head -n 1)
 	cli node3 shutdown save
 	on node3 "$command"
 	until_ 20 led_by node1

@@ -75,12 +75,11 @@ restores_under_load() {
 
 @test "repair restores a single server whose append-only file is damaged, and a damaged backup changes nothing" {
 	keep_one_server
-	type_in 'quorate check --live -v'
-	exits "$screen" 0
-	tells 'all are lost [^ ]* ?not covered'
+	checks_live 0
+	has_row '.check == "all-lost" and .result == "not_covered"'
 	back_up
-	type_in 'quorate check --live'
-	tells 'all are lost \(backup: 0 h old\) redis/restore promotes node1 ready'
+	quorate_as live check --live -o json
+	has_row '.check == "all-lost" and .runbook == "redis/restore" and .promotes == ["node1"] and .result == "ready"'
 	on node1 'for file in /var/lib/redis/appendonlydir/*.incr.aof; do echo damaged | dd of=$file conv=notrunc; done'
 	on node1 "systemctl kill -s KILL $unit"
 	until_ 30 on node1 "systemctl is-failed $unit"
@@ -93,7 +92,7 @@ restores_under_load() {
 	sed 's/first/forst/' "$backup" >"$backups/redis-redis-29990101T000000Z.rdb"
 	type_in 'quorate run redis/restore --discard node1'
 	exits "$screen" 1
-	tells "cannot load the file.* file=$backup"
+	names "$screen" 'cannot load' "file=$backup"
 	has_no_side
 	same "$kept" contents node1
 }
@@ -103,17 +102,16 @@ restores_under_load() {
 	drop_log
 	back_up
 	on node1 "systemctl stop $unit; rm /var/lib/redis/dump.rdb; sleep 2; systemctl start $unit"
-	type_in 'quorate run redis/backup'
-	exits "$screen" 4
+	refuses has-keys redis/backup
+	diagnoses redis.lost_data
 	repairs 5 --yes
-	tells 'has restarted since the last backup'
 	repairs 0 --approve "$(approval)"
 	same "$kept" contents node1
 }
 
 @test "repair prefers a replica with keys, and restores if the replicas are empty" {
-	type_in 'quorate check --live'
-	tells 'all are lost redis/restore not covered'
+	quorate_as live check --live -o json
+	has_row '.check == "all-lost" and .runbook == "redis/restore" and .result == "not_covered"'
 	back_up
 	each "systemctl stop $unit"
 	on node1 'rm -r /var/lib/redis/*' && on node2 'rm -r /var/lib/redis/*'

@@ -75,7 +75,8 @@ release_promotion() { on "$1" mv /opt/redis-cli /usr/bin && promote_by_hand "$1"
 	on node3 'rm -f /var/lib/redis/dump.rdb; mkdir /var/lib/redis/dump.rdb'
 	quorate_as stuck run redis/rejoin --input node=node3 --discard node3 --yes
 	exits stuck 1
-	says stuck 'has not saved its data'
+	step_ended stop.fence failed
+	names stuck 'not saved'
 	same 1 cli node3 get unsaved
 	on node3 rmdir /var/lib/redis/dump.rdb
 	quorate_as resumed resume last --retry --yes
@@ -104,6 +105,6 @@ release_promotion() { on "$1" mv /opt/redis-cli /usr/bin && promote_by_hand "$1"
 	cli node1 set newest 1
 	type_in 'quorate run redis/switchover --input new=node2'
 	exits "$screen" 1
-	says "$screen" 'has not taken over'
+	names "$screen" 'not taken over'
 	on node1 '! grep ^replicaof /etc/redis/redis.conf'
 }

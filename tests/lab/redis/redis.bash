@@ -26,5 +26,5 @@ refuse_client() { cli "$1" config set requirepass other; }
 write() { same OK on "$1" "REDISCLI_AUTH=\"$REDISCLI_AUTH\" timeout 2 redis-cli set $2 value"; }
 entries() { cli "$1" --scan; }
 
-# tells TEXT: the last output has this text, on any number of lines.
+# tells REGEX: the last output has these names in this order, on any number of lines.
 tells() { said "$screen" | tr -s ' \n' ' ' | grep -E -- "$1" >/dev/null || { said "$screen"; return 1; }; }

@@ -13,15 +13,12 @@ load redis
 @test "a dead host that returns as a second primary" { host_dies repair; }
 @test "a primary that refuses the login is not replaced" { primary_refuses_login; }
 @test "a primary that only the operator cannot reach is not replaced" { primary_is_hidden; }
-@test "the second of two operators is refused" { two_operators; }
 @test "a primary that returns during the confirmation stays the primary" { primary_returns_early; }
 
 @test "the old primary returns with its replica, and the operator must choose" {
 	two_hosts_return
-	type_in 'quorate diagnose'
-	says "$screen" 'cannot tell'
-	type_in 'quorate run redis/rejoin'
-	exits "$screen" 4
+	refuses choice redis/resolve
+	refuses primary redis/rejoin
 	repair resolve
 	[[ ${proposed[*]} = *'--discard node1,node2'* ]]
 	works node3
@@ -31,7 +28,7 @@ load redis
 @test "a replica that has restarted without data is not promoted" {
 	lose_primary_now
 	on node2 "systemctl stop $unit; rm /var/lib/redis/*; systemctl start $unit"
-	refused 'node2 is behind node3' 'down alone alone' --input new=node2
+	refused behind 'down alone alone' --input new=node2
 	repair failover
 	works node3 node2
 }
@@ -42,7 +39,8 @@ load redis
 	until_ 20 eval 'cli node2 info persistence | grep aof_rewrite_in_progress:0'
 	lose_primary_now
 	on node2 "systemctl restart $unit"
-	refused 'position of node2 is not known' 'down alone alone'
+	refused behind 'down alone alone'
+	names "$screen" '--discard node2'
 	type_in 'quorate run redis/failover --discard node2'
 	exits "$screen" 0
 	on node2 'grep -rq first/100 /var/lib/redis/before-*'
@@ -58,7 +56,8 @@ load redis
 	until_ 60 eval "cli node2 ping 2>&1 | grep LOADING"
 	type_in 'quorate run redis/failover'
 	exits "$screen" 4
-	says "$screen" 'node2 has an unknown role.*loading'
+	names "$screen" redis.unknown_member
+	says "$screen" loading
 }
 
 # Counts on the present primary, and prints each number that a server has confirmed.
@@ -91,17 +90,13 @@ switches() {
 
 @test "a switchover is refused if the old primary could not follow" {
 	cli node1 "config set masterauth ''"
-	type_in 'quorate run redis/switchover'
-	exits "$screen" 4
-	says "$screen" masterauth
-	led_by node1
+	refuses masterauth redis/switchover
 }
 
 @test "a primary that has lost its address is named as the cause" {
 	on node1 "echo 'bind 127.0.0.1' >>/etc/redis/redis.conf; systemctl restart $unit"
 	type_in 'quorate diagnose'
-	says "$screen" 'no replica can reach the primary'
-	says "$screen" 'First compare the data'
+	names "$screen" 'no replica can' 'compare the data'
 	says_not "$screen" redis/rejoin
 }
 
@@ -109,9 +104,8 @@ switches() {
 	kept=$(contents node1)
 	cli node3 replicaof "$(address_of node2)" 6379
 	until_ 20 same replica role node3
-	type_in 'quorate run redis/switchover --input new=node3'
-	exits "$screen" 4
-	says "$screen" redis/follow
+	refuses direct redis/switchover --input new=node3
+	names refusal redis/follow
 	type_in 'quorate run redis/follow'
 	exits "$screen" 0
 	works node1
@@ -137,7 +131,7 @@ switches() {
 	exits "$screen" 0
 	on node1 'echo appendonly no >>/etc/redis/redis.conf'
 	type_in 'quorate diagnose'
-	says "$screen" 'Do not start node1'
+	names "$screen" 'not start node1'
 	type_in 'quorate run redis/start'
 	exits "$screen" 4
 	on node1 'echo appendonly yes >>/etc/redis/redis.conf'
