@@ -49,6 +49,8 @@ LIBOBJ := $(filter-out $(MAIN),$(OBJ)) $(OUT)/embedded.o $(SCRIPTS:%.c=$(OUT)/%.
 EMBED := $(shell { find -L stdlib runbooks -type f \( -name '*.lua' -o -name '*.yaml' -o -name '*.sh' \); \
     find interp/cmd/new/skeleton -type f; find runbooks/examples -type f ! -name '.*' ! -name '*~'; \
     ls runbooks/COOKBOOK.md interp/runbook/*.yaml interp/cmd/*/*.yaml interp/ui/html/*.html interp/ui/html/*.css; } 2>/dev/null | LC_ALL=C sort -u)
+# Runs before format 1.7 continue with the runbooks of their release. These are embedded as stdlib/released/VERSION.
+RELEASED := build/stdlib/released
 
 UNIT_ALL := $(sort $(wildcard tests/unit/test_*.c))
 UNIT_SRC := $(if $(T),$(sort $(foreach t,$(T),$(wildcard tests/unit/test_*$(t)*.c))),$(UNIT_ALL))
@@ -112,8 +114,14 @@ $(OUT)/embedded.o: build/embedded.c $(EMBED) $(OUT)/flags
 	$(Q)$(compile)
 
 # A compiler cache may not see the files of .incbin (seen with ccache 4.7). The checksum of these files prevents an outdated object.
-build/embedded.c: build/embedded.list interp/session/embed.awk $(EMBED)
-	$(Q){ xargs sha256sum <$< | LC_ALL=C awk -f interp/session/embed.awk; echo "_Static_assert(1, \"$$(cat $(EMBED) | sha256sum)\");"; } >$@
+build/embedded.c: build/embedded.list interp/session/embed.awk $(EMBED) $(RELEASED).list
+	$(Q){ LC_ALL=C sort $< $(RELEASED).list | sed 's,^stdlib/released/,build/&,' | xargs sha256sum | \
+		LC_ALL=C awk -f interp/session/embed.awk; \
+		echo "_Static_assert(1, \"$$(cat $(EMBED) stdlib/released.tar.gz | sha256sum)\");"; } >$@
+
+$(RELEASED).list: stdlib/released.tar.gz
+	$(Q)rm -rf $(RELEASED) && mkdir -p $(RELEASED) && tar -C $(RELEASED) -xozf $<
+	$(Q)(cd build && find stdlib/released -type f) >$@
 
 # Each request to a node sends such a script, so it loses its comment lines and its indentation.
 build/node_script.c: interp/io/shell/node.sh
@@ -432,9 +440,9 @@ $(OUT)/tests/fuzz/%: $(OUT)/tests/fuzz/%.o $(LIB)
 	$(call say,LINK,$@)
 	$(Q)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(ALL_LIBS)
 
-$(OUT)/tests/crash/%: $(OUT)/tests/crash/%.o $(LIB)
+$(OUT)/tests/crash/matrix: $(patsubst %.c,$(OUT)/%.o,$(wildcard tests/crash/*.c)) $(LIB)
 	$(call say,LINK,$@)
-	$(Q)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(ALL_LIBS)
+	$(Q)$(CC) $(ALL_LDFLAGS) -Wl,--wrap=asker_of -o $@ $^ $(ALL_LIBS)
 
 $(OUT)/tests/model/model: $(patsubst %.c,$(OUT)/%.o,$(wildcard tests/model/*.c)) $(LIB)
 	$(call say,LINK,$@)

@@ -29,6 +29,7 @@ BEGIN {
 
 {
     data[n + 0] = first[sum]
+    sub(/^build\//, "") # files that the build has unpacked
     names[n++] = $0
 }
 

@@ -1,1 +1,0 @@
-../../../0.3.0/runbooks/dtr/add-replica.yaml

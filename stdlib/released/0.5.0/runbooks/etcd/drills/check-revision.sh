@@ -1,1 +1,0 @@
-../../../../0.4.0/runbooks/etcd/drills/check-revision.sh

@@ -1,1 +1,0 @@
-../../../../0.4.0/runbooks/etcd/scripts/stop.sh

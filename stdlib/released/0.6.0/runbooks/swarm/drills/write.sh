@@ -1,1 +1,0 @@
-../../../../0.4.0/runbooks/swarm/drills/write.sh

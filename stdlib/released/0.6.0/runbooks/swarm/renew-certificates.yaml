@@ -1,1 +1,0 @@
-../../../0.5.0/runbooks/swarm/renew-certificates.yaml

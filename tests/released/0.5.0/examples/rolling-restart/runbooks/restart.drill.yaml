@@ -1,1 +1,0 @@
-../../../../0.4.0/examples/rolling-restart/runbooks/restart.drill.yaml

@@ -1,1 +1,0 @@
-../../../../0.3.0/examples/rolling-restart/runbooks/restart.test.yaml
