@@ -122,6 +122,14 @@ cases:
     inputs: { image: "docker/dtr:2.6.4" }
     expect: { verdict: refused, message: another version }
 
+  - name: if only the volumes are left, the operator must name the image
+    set:
+      dtr.version: null
+      dtr.replicas.aaa10e1c15b6.image: null
+      dtr.replicas.bbb20e1c15b6.image: null
+      dtr.replicas.ccc30e1c15b6.image: null
+    expect: { verdict: refused, message: cannot find out the version }
+
   - name: too few nodes for the requested replicas are refused
     inputs: { join_on: [node7] }
     expect: { verdict: refused, message: or name more nodes }

@@ -112,6 +112,13 @@ preconditions:
       runbook: dtr/emergency-repair
       inputs:
         image: ${{ dtr.default_image(state.dtr) }}
+  - id: image-known
+    check: inputs.image ~= nil
+    message: quorate cannot find out the version of DTR, because no replica has a container left.
+    fix:
+      advice: Name the image of DTR's tool in the version that was installed
+      runbook: dtr/emergency-repair
+      inputs: { image: IMAGE }
   - id: image-present
     check: docker.has_image(state.docker, dtr.best_repair_candidate(state.dtr).node, inputs.image)
     message: >-

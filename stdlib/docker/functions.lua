@@ -8,7 +8,7 @@ functions.has_image = func {
   summary = "has_image(docker, node, ref) → whether the engine of that node has the image; unknown if the engine did not list its images",
   call = function(d, node, ref)
     local n = d.nodes[node]
-    if not n then return false end
+    if not n or not ref then return false end
     if not n.answers then return unobserved("the engine of " .. node .. " did not list its images (" .. tostring(n.why) .. ")") end
     return lib.has_image(n.images, ref)
   end,

@@ -110,9 +110,11 @@ type_in() {
 }
 
 # Prints the commands that the last screen suggests. The log of a run, which has a time on each line, does not count.
-# Neither does the end that a plan expects.
+# Neither does the end that a plan expects, or the hint at more details. The commands of warnings come last.
 suggested() {
-	said "$screen" | sed -E '/^[0-9:]{8}  /d; /^  Expected at the end/,/^$/d' | sed -e ':more' -e '/\\$/ { N; s/\\\n */ /; b more' -e '}' |
+	said "$screen" | sed -E '/^[0-9:]{8}  /d; /^  Expected at the end/,/^$/d; /^more /d' |
+		awk '/^[A-Z]/ { is_warning = /^WARNING/ } is_warning { last = last $0 "\n"; next } { print } END { printf "%s", last }' |
+		sed -e ':more' -e '/\\$/ { N; s/\\\n */ /; b more' -e '}' |
 		grep -oE 'quorate (diagnose|plan|run|new site --update) [^()]*$' | grep -vE '^quorate diagnose again|--site$' | tr -s ' ' || true
 }
 

@@ -28,9 +28,12 @@ lab_claim() {
 	((net >= 10)) || { WHY_NOT='other tests use all networks of the lab'; echo "$WHY_NOT"; return 1; }
 	export QUORATE_LAB_NET=$net QUORATE_LAB=/var/tmp/quorate-lab-$net
 	# Killed tests cannot clean up. This process waits for the end of the tests and removes the lab. Only this process holds the network's lock.
+	# It also ends their commands, because a drill would otherwise break the next lab with this network.
 	# shellcheck disable=SC2016
-	setsid bash -c 'while kill -0 "$1"; do sleep 1; done; exec "$2" down' guard "$$" "$lab" </dev/null >/dev/null 2>&1 3>&- 4>&- &
-	export guard=$!
+	setsid bash -c 'while kill -0 "$1"; do sleep 1; done
+		grep -lsxzF "QUORATE_LAB_OWNER=$3" /proc/[0-9]*/environ | cut -d / -f 3 | xargs -r kill -9
+		exec "$2" down' guard "$$" "$lab" "$$-$net" </dev/null >/dev/null 2>&1 3>&- 4>&- &
+	export guard=$! QUORATE_LAB_OWNER=$$-$net
 	exec {lock}>&-
 }
 
@@ -166,6 +169,13 @@ drill() {
 	said drill
 	rm "$BATS_FILE_TMPDIR/drill.out"
 	return 1
+}
+
+# completes RUNBOOK OPTION...: runs the runbook to its end, under the name `run`.
+completes() {
+	quorate_as run run "$@" --yes
+	restart_if_asked run
+	exits run 0
 }
 
 # restart_if_asked NAME: follows the advice if the run NAME has stopped because an engine has kept a network (kept-network.bats).

@@ -144,7 +144,8 @@ local function advise(c)
   elseif members.is_single(c) and (c.down[1] or c.unknown[1]) then
     return advise_single(c, c.down[1] or c.unknown[1])
   elseif c.unknown[1] then
-    return unread.advise_each(c, c.unknown) .. " Until quorate can read " .. text.few_names(c.unknown) ..
+    local advice = unread.advise_each(c, c.unknown) -- it can end with a command
+    return advice .. (string.find(advice, "%.$") and " " or "\n") .. "Until quorate can read " .. text.few_names(c.unknown) ..
       ", it promotes no member."
   elseif late then
     return advise_late(late), c.best == late

@@ -41,6 +41,10 @@ end
 function lib.advise(c, name)
   local value = c.members[name].value
   if type(value) == "table" and type(value.advice) == "string" then return "On " .. name .. ": " .. value.advice end
+  if type(value) == "table" and type(value.managed_by) == "string" and value.managed_by ~= "" then
+    return value.managed_by .. " manages " .. name .. ". Examine this member with the commands and the log of " ..
+      value.managed_by .. "."
+  end
   local text = advice[c.members[name].cause or ""] or
     "Check the login to NAME, and the command or request under 'clusters' in the site."
   local attestation = count(c.members) == 1 and string.find(text, or_switch_off, 1, true)

@@ -45,7 +45,7 @@ with() { sed -i "s|system: etcd,|& with: { $1 },|" "$QUORATE_SITE"; }
 	etcd_up 3
 	on node2 mkdir -p /var/lib/rancher/k3s/server/db/etcd
 	type_in 'quorate diagnose'
-	says "$screen" k3s
+	names "$screen" 'log of k3s'
 	on node2 rm -r /var/lib/rancher
 	lose_data node2
 	on node2 'echo "/dev/none /var/lib/etcd ext4 defaults" >/etc/fstab'

@@ -94,6 +94,7 @@ label_of() { nodes_of "$(voice)" "select(.Description.Hostname == \"$1\") | .Spe
 	diagnoses '!swarm.wrong_address'
 }
 
+# bats test_tags=medium
 @test "a single manager keeps its state, and its worker finds it again, although quorate is killed three times" {
 	lab_up 2 --workers 1
 	"$lab" service web 2

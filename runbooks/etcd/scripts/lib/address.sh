@@ -40,12 +40,13 @@ find_old_peer() {
 # find_closed_url ADVERTISED LISTENING: prints the first advertised URL that refuses a connection. On its own machine, a name can
 # lead to 127.0.1.1, and an address behind NAT to a router. So the URL must have an address of this machine, unless etcd listens
 # only on loopback. Only the verbose output of curl 7.88 distinguishes a refusal from a missing route.
+# Without the client's certificates, etcd would log a rejected connection, which diagnose shows as a warning.
 find_closed_url() {
   is_local_only=true
   ! echo "$2" | tr , '\n' | grep -qvE '^unixs?:|://(localhost|127\.[0-9.]+|\[::1\]):' || is_local_only=false
   echo "$1" | tr , '\n' | grep -E '^https?://' | while read -r advertised; do
     "$is_local_only" || hostname -I 2>/dev/null | tr ' ' '\n' | grep . | grep -qxF "$(list_addresses "$advertised")" || continue
-    said=$(LC_ALL=C curl -q --silent --verbose --globoff --noproxy '*' --max-time 3 "$advertised/version" 2>&1) ||
+    said=$(export LC_ALL=C; get "$ca" "$cert" "$key" --verbose "$advertised/version" 2>&1) ||
       case $?:$said in 7:*'Connection refused'*) echo "$advertised"; break ;; esac
   done
 }
