@@ -58,6 +58,7 @@ answer() {
 @test "recover finds the broken layer, and repairs it" {
 	damage_ucp node1
 	until_ 60 same 500 ping_of node1
-	completes docker-enterprise/recover --input heal=1s --input ucp_backup=ucp.tar --input managers=1 --input replicas=1
+	completes docker-enterprise/recover --input heal=1s --input ucp_backup=ucp.tar --input managers=1 --input replicas=1 \
+		--attest node2,node3
 	answer node1 node4
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154,SC2016,SC2034
-# Each runbook of PostgreSQL runs once, on one cluster. Each test begins with the healthy cluster that the last one has left.
+# Each runbook of PostgreSQL runs once, on one cluster. Each test begins with the cluster that the last one has left.
 
 # bats file_tags=medium
 bats_require_minimum_version 1.5.0
@@ -13,7 +13,6 @@ load postgresql
 setup() {
 	lab_need
 	rest_depends
-	until_ 30 same 2 eval 'roles | grep -o replica | wc -l'
 	kept=$(contents node1) writes=$((BATS_TEST_NUMBER * 10))
 	use_site node1,node2,node3
 }
@@ -33,17 +32,6 @@ starts() { for node in "$@"; do sql "$node" 'select pg_postmaster_start_time()';
 	lose_primary_now
 	completes postgresql/start --input node=node1
 	until_ 30 led_by node1
-	works node1
-}
-
-@test "reinstate starts the primary, and fences a stopped replica" {
-	on node1 "systemctl stop $unit"
-	crash node2
-	until_ 10 same 'down down alone' roles
-	completes postgresql/reinstate --input node=node1
-	until_ 30 led_by node1 node3
-	works node1 node3
-	completes postgresql/rejoin --input node=node2
 	works node1
 }
 
@@ -86,11 +74,20 @@ starts() { for node in "$@"; do sql "$node" 'select pg_postmaster_start_time()';
 	completes postgresql/protect --input remove=true
 }
 
+@test "reinstate starts the primary, and fences the stopped replicas" {
+	for node in node3 node2 node1; do on "$node" "systemctl stop $unit"; done
+	until_ 10 same 'down down down' roles
+	completes postgresql/reinstate --input node=node1
+	on node2 "! systemctl start $unit"
+	same 'primary down down' roles
+	same "$kept" contents node1
+	put node1 reinstated
+}
+
 @test "test-restore replays a backup, and restore goes back to a position" {
 	local target file
-	each "systemctl stop $unit"
 	on node1 "install -d -o postgres /srv/wal /srv/base; printf '%s\n' 'archive_mode = on' 		\"archive_command = 'cp %p /srv/wal/%f'\" \"restore_command = 'cp /srv/wal/%f %p'\" >$config/conf.d/archive.conf
-		systemctl start $unit"
+		systemctl restart $unit"
 	use_site node1 "base_backups: /srv/base, restore_check: 'select count(*) > 0 from entries'"
 	as_postgres node1 "$bin/pg_basebackup -N -c fast -D /srv/base/first"
 	put node1 archived

@@ -55,7 +55,7 @@ address_of() { echo "10.99.$QUORATE_LAB_NET.${1#node}"; }
 }
 
 @test "restore brings the swarm of a backup back to an empty machine" {
-	completes swarm/backup --input file=swarm.tgz --input outage=true
+	completes swarm/backup --input file=swarm.tgz --input outage=true --accept-risk swarm.held_quorum
 	"$lab" kill node1
 	replace node1
 	completes swarm/restore --input file=swarm.tgz

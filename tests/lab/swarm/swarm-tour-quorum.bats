@@ -38,6 +38,7 @@ has_left() { [[ $(raft_state "$1") = inactive* ]]; }
 	"$lab" sever node1 node3
 	"$lab" sever node2 node3
 	for node in node{1..3}; do until_ 90 no_quorum "$node"; done
+	export LIMIT=1200 # each look at a majority without a leader takes 25 s
 	quorate_start run run swarm/rebuild --input survivor=node1 --yes
 	once run 900 eval 'has_left node2 && has_left node3'
 	"$lab" heal node1 node2 node3
