@@ -238,6 +238,14 @@ static void tell(const struct trial *x, const struct val *result, const char *fa
     fprintf(stderr, "--- %s\n%s\n", val_get_str(result, "kill", "undisturbed"), val_get_str(result, "screens", ""));
 }
 
+/* Returns the name or the path with which the test has loaded its runbook. */
+static const char *find_word(const struct trial *x) {
+    for (struct map_iter it = map_iter(x->t->runbooks); map_next(&it);)
+        if (it.value == x->f->rb)
+            return it.key;
+    return NULL;
+}
+
 static int carry_out(struct trial *x, const struct exec_spec *spec, struct err *err) {
     struct matrix *mx = x->t->ud;
     struct arena *a = x->arena;
@@ -251,6 +259,7 @@ static int carry_out(struct trial *x, const struct exec_spec *spec, struct err *
         own.runner = &l.scene.witness->runner;
         own.asker = operator_asker(&l.scene);
         own.screens = no_screens;
+        own.asked = find_word(x);
         own.folder = getcwd(NULL, 0);
         l.scene.journal->on_append = on_append;
         l.scene.journal->ud = &l;
