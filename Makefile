@@ -521,7 +521,7 @@ define HELP
   make demo            install missing packages, build quorate, and rehearse the recovery of a swarm without a leader
   make demo-live       the same as root with three real engines, on which you practise quorate repair
   make test            install missing packages and run the short test set: about 6 minutes on two processors
-  make test-medium     the further tests of CI: each public runbook on its real server, sanitizers, old releases, lint of all files
+  make test-medium     the rest of CI: each public runbook on its real server, sanitizers, old releases, lint of all files
   make test-long       run all other tests
 
   make test-unit       unit tests; T=yaml selects by name; SAN=address,undefined or CC=clang selects another build
@@ -530,7 +530,7 @@ define HELP
   make test-stdlib     the pure functions and effects of the library
   make test-corpus     the fuzz targets on the inputs that the repository keeps
   make fuzz T=NAME     one fuzz target (tests/fuzz/fuzz_NAME.c) for SECONDS=N (600)
-  make test-lab        real engines in namespaces, as root; T="recover ucp" selects files, T=recover@28 an engine, FULL=1 all versions
+  make test-lab        real servers, as root; T="recover ucp" selects files, T=recover@28 an engine, FULL=1 all versions
   make lint            layers, warnings, clang-tidy, shellcheck, luac, luacheck, sizes; SET=short: slow checks only for changed files
   make bench           what planning costs, and commands over ssh beside ansible-playbook (alone: make bench-ssh)
   make bench-switchover a switchover of PostgreSQL beside repmgr, on three lab hosts. It needs root

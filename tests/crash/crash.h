@@ -53,7 +53,7 @@ int memory_journal_status(const struct journal *j);
 /* ---- operator.c ---- */
 
 struct asker *operator_asker(struct scene *s);
-/* These functions run the code of `quorate resume` and `quorate undo` as a new process would, and return the status of the run. */
+/* These run the code of `quorate resume` and `quorate undo` as a new process would, and return the status of the run. */
 int operator_resume(struct scene *s);
 int operator_undo(struct scene *s);
 

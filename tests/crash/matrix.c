@@ -1,7 +1,7 @@
-/* The crash matrix. It uses the runbooks' test cases that have no `fail` and no `happen`, and kills each run when it appends to its
- * journal, in several ways (enum way). The real `resume` or `undo` then continues on the same simulated cluster. A resumed run must
- * end like the undisturbed run: with the same exit status, the same state of the cluster, and the same number of successful
- * actions. If the runbook has undo steps, each run is also rolled back after its end, and killed during this rollback.
+/* The crash matrix. It uses the runbooks' test cases that have no `fail` and no `happen`, and kills each run when it appends to
+ * its journal, in several ways (enum way). The real `resume` or `undo` then continues on the same simulated cluster. A resumed
+ * run must end like the undisturbed run: with the same exit status, the same state of the cluster, and the same number of
+ * successful actions. If the runbook has undo steps, each run is also rolled back after its end, and killed during this rollback.
  *
  * A kill is a fork. The child abandons the run and plays the operator, and the parent continues undisturbed.
  * Each way is tried once for each type of record of each step of a runbook. With QUORATE_FEW=1, it is tried once for each type,

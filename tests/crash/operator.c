@@ -1,5 +1,5 @@
-/* The operator after a kill. The commands are those of cmd/resume. Only the questions take another way: the linker gives each call
- * of asker_of to this file (--wrap in ld(1)). */
+/* The operator after a kill. The commands are those of cmd/resume. Only the questions take another way: the linker gives each
+ * call of asker_of to this file (--wrap in ld(1)). */
 #define _GNU_SOURCE /* posix_openpt */
 #include "crash.h"
 

@@ -65,7 +65,8 @@ hosts_evidence() {
 	"$lab" ls || true
 	for node in $(hosts); do
 		echo "--- log of $node"
-		on "$node" 'journalctl --no-pager | grep -viE "(sshd|sudo|logind)\[|session|user[@ -]|systemd\[[0-9]{2}" | tail -n 20' || true
+		on "$node" journalctl --no-pager | grep -viE '(sshd|sudo|logind)\[|session|user[@ -]|systemd\[[0-9]{2}' |
+			tail -n 20 || true
 	done
 	quorate_evidence
 }

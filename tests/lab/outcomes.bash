@@ -2,8 +2,8 @@
 # outcomes.bash: what a lab test may expect from quorate besides its exit status: IDs, and names on the screen.
 # Only the quick cases in tests/cases compare sentences. scenario.bash loads this file.
 
-# names NAME WORD...: the output of NAME has each word, also across a line break. A word is the name of a machine, file, setting or
-# runbook, a number, an option, or a text from another program.
+# names NAME WORD...: the output of NAME has each word, also across a line break. A word is the name of a machine, file, setting
+# or runbook, a number, an option, or a text from another program.
 names() {
 	local word text
 	text=$(said "$1" | tr -s ' \n' ' ')

@@ -86,7 +86,8 @@ starts() { for node in "$@"; do sql "$node" 'select pg_postmaster_start_time()';
 
 @test "test-restore replays a backup, and restore goes back to a position" {
 	local target file
-	on node1 "install -d -o postgres /srv/wal /srv/base; printf '%s\n' 'archive_mode = on' 		\"archive_command = 'cp %p /srv/wal/%f'\" \"restore_command = 'cp /srv/wal/%f %p'\" >$config/conf.d/archive.conf
+	on node1 "install -d -o postgres /srv/wal /srv/base; printf '%s\n' 'archive_mode = on' \
+		\"archive_command = 'cp %p /srv/wal/%f'\" \"restore_command = 'cp /srv/wal/%f %p'\" >$config/conf.d/archive.conf
 		systemctl restart $unit"
 	use_site node1 "base_backups: /srv/base, restore_check: 'select count(*) > 0 from entries'"
 	as_postgres node1 "$bin/pg_basebackup -N -c fast -D /srv/base/first"

@@ -16,7 +16,8 @@ setup_file() {
 	for node in $(hosts); do install_server "$node"; done
 	until_ 30 led_by node1
 	put node1 first
-	echo "clusters: { redis: { system: redis, members: [node1, node2, node3], confirm: 1s," 		"with: { backups: $QUORATE_LAB/backups } } }" >>"$QUORATE_LAB/site.yaml"
+	echo "clusters: { redis: { system: redis, members: [node1, node2, node3], confirm: 1s," \
+		"with: { backups: $QUORATE_LAB/backups } } }" >>"$QUORATE_LAB/site.yaml"
 }
 setup() {
 	lab_need

@@ -21,7 +21,8 @@ teardown() { lab_evidence; }
 
 is_healthy() { until_ 30 cli_shows 'node1 node2 node3' && one_leader && same '' ghosts; }
 engine_starts() { grep -c 'Daemon has completed initialization' "$("$lab" log "$1")"; }
-gave_up() { [[ $(docker_on node1 service ps --format '{{.DesiredState}} {{.CurrentState}}' "$1" | grep -c '^Shutdown Rej') = 2 ]]; }
+task_states() { docker_on node1 service ps --format '{{.DesiredState}} {{.CurrentState}}' "$1"; }
+gave_up() { [[ $(task_states "$1" | grep -c '^Shutdown Rejected') = 2 ]]; }
 
 @test "add-managers promotes the workers" {
 	completes swarm/add-managers --input managers=3
@@ -37,7 +38,8 @@ gave_up() { [[ $(docker_on node1 service ps --format '{{.DesiredState}} {{.Curre
 }
 
 @test "repair-services starts a service that has given up" {
-	docker_on node1 service create -d --no-resolve-image --name late --restart-max-attempts 1 --restart-delay 1s 		--constraint node.hostname==node1 late/app:1
+	docker_on node1 service create -d --no-resolve-image --name late --restart-max-attempts 1 --restart-delay 1s \
+		--constraint node.hostname==node1 late/app:1
 	until_ 60 gave_up late
 	docker_on node1 tag "$("$lab" image)" late/app:1
 	completes swarm/repair-services --input services=late --input patience=1s
