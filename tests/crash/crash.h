@@ -52,6 +52,9 @@ int memory_journal_status(const struct journal *j);
 
 /* ---- operator.c ---- */
 
+/* From now on, the screens go to a file of this process. read_screens returns their end. */
+void hide_screens(void);
+const char *read_screens(struct arena *a);
 struct asker *operator_asker(struct scene *s);
 /* These run the code of `quorate resume` and `quorate undo` as a new process would, and return the status of the run. */
 int operator_resume(struct scene *s);

@@ -22,7 +22,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { max_results = 1 << 30, screen_tail = 1500 };
+enum { max_results = 1 << 30, no_status = -1 };
 static const char *const way_names[] = {"before the record was stored", "after the record was stored", "twice", "and then undone"};
 
 struct matrix {
@@ -54,33 +54,17 @@ static void write_result(const struct life *l, struct val *result) {
     buf_done(&b);
 }
 
-/* From now on, the screens go to a file of this process. */
-static void hide_screens(void) {
-    const int file = memfd_create("screens", 0);
-    if (file < 0 || dup2(file, STDOUT_FILENO) < 0 || dup2(file, STDERR_FILENO) < 0)
-        abort();
-}
-
-static const char *read_screens(struct arena *a) {
-    fflush(NULL);
-    char *text = arena_array(a, char, screen_tail + 1);
-    const off_t end = lseek(STDOUT_FILENO, 0, SEEK_END);
-    const ssize_t len = pread(STDOUT_FILENO, text, screen_tail, end > screen_tail ? end - screen_tail : 0);
-    for (ssize_t i = 0; i < len; i++) /* the cut can split a character */
-        text[i] = (char)(text[i] & 0x80 ? '?' : text[i]);
-    text[len > 0 ? len : 0] = 0;
-    return text;
-}
-
-/* Rolls the run back if it can be, and ends the process. */
+/* Rolls the run back if it can be, and ends the process. status: of the run, or no_status if it was not resumed. */
 static _Noreturn void finish(struct life *l, int status) {
     struct arena *a = l->scene.trial->arena;
-    l->is_undoing = true;
-    status = l->has_undo ? operator_undo(&l->scene) : status;
     struct val *result = val_map_new(a), *done = val_map_new(a);
+    if (status != no_status)
+        val_map_set(a, result, "run", val_int(a, status));
+    l->is_undoing = true;
+    if (l->has_undo)
+        val_map_set(a, result, "rollback", val_int(a, operator_undo(&l->scene)));
     for (struct map_iter it = map_iter(l->scene.witness->done); map_next(&it);)
         val_map_set(a, done, it.key, val_int(a, *(int *)it.value));
-    val_map_set(a, result, "status", val_int(a, status));
     val_map_set(a, result, "state", witness_state(l->scene.trial, a, l->scene.witness));
     val_map_set(a, result, "done", done);
     val_map_set(a, result, "is_back", val_bool(a, l->kill && l->way == BACK));
@@ -94,7 +78,7 @@ static _Noreturn void finish(struct life *l, int status) {
 
 static _Noreturn void die(struct life *l) {
     redact_wipe(); /* a new process knows no secret */
-    finish(l, l->is_undoing || l->way == BACK ? EXIT_DONE : operator_resume(&l->scene));
+    finish(l, l->is_undoing || l->way == BACK ? no_status : operator_resume(&l->scene));
 }
 
 /* Returns true in the child. The parent returns after the end of the child. */
@@ -202,11 +186,13 @@ static const char *compare_counts(struct arena *a, const struct val *result, con
 /* Returns the first difference from the undisturbed run, or NULL. `quorate test` checks the `expect` of the case. */
 static const char *judge(const struct trial *x, const struct val *result, const struct val *calm) {
     struct arena *a = x->arena;
-    const long long status = val_get_int(result, "status", -1), wanted = val_get_int(calm, "status", -1);
     if (val_get(result, "complaint"))
         return val_get_str(result, "complaint", "?");
-    if (status != wanted)
-        return arena_printf(a, "the exit status is %lld instead of %lld", status, wanted);
+    for (const char *const *part = (const char *const[]){"run", "rollback", NULL}; *part; part++) {
+        const long long wanted = val_get_int(calm, *part, no_status), status = val_get_int(result, *part, wanted);
+        if (status != wanted)
+            return arena_printf(a, "the exit status of the %s is %lld instead of %lld", *part, status, wanted);
+    }
     const bool may_differ = val_get_bool(result, "is_back", false) && has_lasting_change(x->f->rb);
     if (may_differ || val_equal(val_get(result, "state"), val_get(calm, "state")))
         return compare_counts(a, result, calm);
@@ -277,7 +263,7 @@ static int carry_out(struct trial *x, const struct exec_spec *spec, struct err *
         map_put(mx->tried, val_cstr(val_at(val_get(calm, "keys"), i)), mx);
     mx->points += val_len(results) - 1;
     mx->cases += val_len(results) > 1;
-    return (int)val_get_int(calm, "status", EXIT_JOURNAL);
+    return (int)val_get_int(calm, "run", EXIT_JOURNAL);
 }
 
 /* ---- all cases ---- */

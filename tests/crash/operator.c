@@ -1,6 +1,6 @@
 /* The operator after a kill. The commands are those of cmd/resume. Only the questions take another way: the linker gives each
  * call of asker_of to this file (--wrap in ld(1)). */
-#define _GNU_SOURCE /* posix_openpt */
+#define _GNU_SOURCE /* posix_openpt, memfd_create */
 #include "crash.h"
 
 #include "cmd/resume/resume.h"
@@ -9,7 +9,10 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <unistd.h>
+
+enum { screen_tail = 1500 }; /* bytes */
 
 struct operator {
     struct asker asker;
@@ -61,6 +64,23 @@ struct asker *__wrap_asker_of(struct app *c) {
 }
 /* NOLINTEND(bugprone-reserved-identifier, cert-dcl37-c, cert-dcl51-cpp) */
 
+void hide_screens(void) {
+    const int file = memfd_create("screens", 0);
+    if (file < 0 || dup2(file, STDOUT_FILENO) < 0 || dup2(file, STDERR_FILENO) < 0)
+        abort();
+}
+
+const char *read_screens(struct arena *a) {
+    fflush(NULL);
+    char *text = arena_array(a, char, screen_tail + 1);
+    const off_t end = lseek(STDOUT_FILENO, 0, SEEK_END);
+    const ssize_t len = pread(STDOUT_FILENO, text, screen_tail, end > screen_tail ? end - screen_tail : 0);
+    for (ssize_t i = 0; i < len; i++) /* the cut can split a character */
+        text[i] = (char)(text[i] & 0x80 ? '?' : text[i]);
+    text[len > 0 ? len : 0] = 0;
+    return text;
+}
+
 /* The timers of the killed run stay in its loop, so its actions never report an outcome. */
 static void replace_loop(struct scene *s) {
     struct loop *loop = loop_new(&s->trial->clock.base);
@@ -110,13 +130,18 @@ static void open_terminal(void) {
         abort();
 }
 
+/* The operator skips the undo steps of a half-done step. `undo` has the same status for all its refusals. */
+static bool has_nothing_to_undo(const char *screens) {
+    return strstr(screens, "has completed no step that has 'undo'") || strstr(screens, "has undo steps to run, and it did not");
+}
+
 int operator_undo(struct scene *s) {
     open_terminal();
     for (;;) {
         const size_t before = s->journal->n;
         const int status = type_command(s, true);
         const bool has_begun = s->journal->n > before;
-        if (status == EXIT_REFUSED && !has_begun) /* no step needs an undo. The comparison of the cluster checks this */
+        if (status == EXIT_REFUSED && has_nothing_to_undo(read_screens(s->trial->arena)))
             return EXIT_DONE;
         if (status != EXIT_APPROVAL || !has_begun) /* a rollback pauses when it learns that a step has failed */
             return status;

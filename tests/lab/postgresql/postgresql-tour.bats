@@ -71,7 +71,9 @@ starts() { for node in "$@"; do sql "$node" 'select pg_postmaster_start_time()';
 	until_ 60 led_by node1
 	on node1 "test -e /run/quorate-guard-$unit.passed"
 	works node1
+	on node1 systemctl cat "$unit" | grep boot-guard
 	completes postgresql/protect --input remove=true
+	same '' each "systemctl cat $unit | grep boot-guard || true"
 }
 
 @test "reinstate starts the primary, and fences the stopped replicas" {
@@ -92,8 +94,11 @@ starts() { for node in "$@"; do sql "$node" 'select pg_postmaster_start_time()';
 	use_site node1 "base_backups: /srv/base, restore_check: 'select count(*) > 0 from entries'"
 	as_postgres node1 "$bin/pg_basebackup -N -c fast -D /srv/base/first"
 	put node1 archived
+	kept=$(contents node1)
 	completes postgresql/test-restore
-	kept=$(contents node1) target=$(sql node1 'select pg_current_wal_lsn()')
+	same "$kept" contents node1
+	on node1 'grep -lq quorate /srv/wal/*' # its restore point
+	target=$(sql node1 'select pg_current_wal_lsn()')
 	sql node1 'delete from entries'
 	file=$(sql node1 'select pg_walfile_name(pg_switch_wal() - 1)')
 	until_ 30 on node1 test -e "/srv/wal/$file"
