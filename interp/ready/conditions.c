@@ -113,6 +113,8 @@ static void judge_warning(struct outline *o, const struct judged *j) {
     m.is_problem = is_tested_now(j);
     if (m.is_problem) {
         m.is_problem = !m.is_warning;
+        if (m.is_problem && report_has_refusal(&k->report, m.before)) /* to accept the risk would not end this refusal */
+            m = describe_failure(o, j);
         row_add_remark(&k->report, o->row, m, NULL);
     } else if (!m.is_warning && is_judged(o, j) && is_first_time(o, j)) {
         add_unchecked(k, o->row, "risk", "the warning %s, which the plan may show: %s", m.risk, m.before);

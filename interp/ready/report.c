@@ -37,8 +37,9 @@ const char *remedy_text(struct arena *a, const struct remedy_line *r) {
 
 static void add_remark(struct arena *a, struct map *all, struct remark remark, const char *node) {
     struct buf key = BUF_INIT;
-    buf_printf(&key, "%d %s\n%s\n%s", remark.is_problem, remark.before, remark.after ? remark.after : "",
-               remark.risk && !remark.is_problem ? remark.risk : "");
+    const char *before = node ? arena_strdup(a, remark.before) : without_period(a, remark.before);
+    const char *after = without_period(a, remark.after ? remark.after : "");
+    buf_printf(&key, "%d %s\n%s\n%s", remark.is_problem, before, after, remark.risk && !remark.is_problem ? remark.risk : "");
     if (remark.risk && remark.cluster)
         buf_printf(&key, "\n%s", remark.cluster);
     if (remark.risk && node && remark.line) /* the text must show which member needs which line */
@@ -50,9 +51,7 @@ static void add_remark(struct arena *a, struct map *all, struct remark remark, c
                                 .lists_steps = remark.lists_steps, .is_warning = remark.is_warning, .remedies = map_new(a),
                                 .risk = remark.risk ? arena_strdup(a, remark.risk) : NULL,
                                 .cluster = remark.cluster ? arena_strdup(a, remark.cluster) : NULL,
-                                .before = node ? arena_strdup(a, remark.before) : without_period(a, remark.before),
-                                .after = without_period(a, remark.after ? remark.after : ""),
-                                .step = remark.step ? arena_strdup(a, remark.step) : NULL};
+                                .before = before, .after = after, .step = remark.step ? arena_strdup(a, remark.step) : NULL};
     }
     if (!remark.risk) /* one runbook only warns of this cause, but it blocks another one */
         kept->risk = NULL;

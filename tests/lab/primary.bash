@@ -87,7 +87,7 @@ survives_reboots() {
 
 # ---- faults
 
-# Without the first command, systemd would start Redis again.
+# The first command prevents a clean shutdown.
 crash() { on "$1" "systemctl kill -s STOP $unit; systemctl stop --no-block $unit; systemctl kill -s KILL $unit" || true; }
 
 # The lab's kernel refuses connections to a host without power, but a real host is silent.

@@ -88,8 +88,7 @@ histories_diverge() {
 	until_ 20 same 'down alone alone' roles
 	"$lab" heal node1 node2
 	begin_repair
-	type_in 'quorate diagnose'
-	names "$screen" 'node2 and node3' 'has diverged'
+	diagnoses "$example.no_leader"
 	runs 4 failover
 	runs 5 failover --input new=node2
 	says "$screen" 'discard (node1,)?node3'

@@ -53,15 +53,17 @@ function lib.advise(c, name)
 end
 
 -- The advice of a fault comes before each runbook, so a remedy waits until all roles are right. The own advice of a leader,
--- or of a member that can be the leader, does not wait. It can name a file or a process.
+-- of a member that can be the leader, or of the only member with a wrong role does not wait. It can name a file or a process.
 function lib.advise_fault(c, name, fault)
   local m = c.members[name]
   if fault.repair or c.leading[2] then return nil end
   local can_lead = m.role == "leading" or m.role == "unknown" and not c.leader
   local has_advice = type(m.value) == "table" and type(m.value.advice) == "string" and fault.message == m.faults[1].message
-  if can_lead and has_advice then return lib.advise(c, name) end
   local lost = filter(c.down, function(other) return c.members[other].unreachable end) -- no runbook reaches them
-  return c.leader and #c.following + #lost == count(c.members) - 1 and fault.remedy or nil
+  local wrong_roles = count(c.members) - 1 - #c.following - #lost
+  local is_last_wrong_role = m.role == "unknown" and wrong_roles == 1
+  if has_advice and (can_lead or is_last_wrong_role) then return lib.advise(c, name) end
+  return c.leader and wrong_roles == 0 and fault.remedy or nil
 end
 
 -- The advice for the first member of each cause.

@@ -32,8 +32,7 @@ set_option() {
 			</dev/null || true
 }
 
-# Without the stop job, systemd would start the server again.
-crash() { on "$1" "systemctl kill -s STOP $unit; systemctl stop --no-block $unit; systemctl kill -s KILL $unit" || true; }
+crash() { on "$1" sh -s "$unit" <"$here/../lab/redis/crash.sh" || true; }
 
 has_no_link() { ! ask "$1" info replication | grep master_link_status:up; }
 await_loss() { within 30 has_no_link "$1"; }

@@ -58,7 +58,7 @@ hold() {
 	on node1 'systemctl stop holder; prlimit --nofile=5: --pid $(pidof redis-server)'
 	shows 1 'file descriptor' LimitNOFILE 'prlimit --nofile='
 	on node1 "$(said "$screen" | tr -s ' \n' ' ' | grep -oE 'prlimit --nofile=[0-9]+ --pid [0-9]+')"
-	is_quiet
+	shows 0 # the log still has the refused connections
 }
 
 @test "a script, a pause, a signal and slow commands block the clients" {

@@ -17,6 +17,7 @@ install_server() {
 		if [[ $1 = node1 ]]; then echo 'appendonly yes'; else echo "replicaof $(address_of node1) 6379"; fi
 	} | on "$1" "cat >>/etc/redis/redis.conf; systemctl enable --quiet --now $unit"
 }
+crash() { on "$1" sh -s "$unit" <"$root/tests/lab/redis/crash.sh"; }
 cli() { on "$1" "REDISCLI_AUTH=\"$REDISCLI_AUTH\" redis-cli -e ${*:2}"; }
 role() { cli "$1" role | xargs | sed -E 's/^master.*/primary/; s/^slave .* connected .*/replica/; s/^slave.*/alone/'; }
 source_of() { cli "$1" role | sed -n 2p; }

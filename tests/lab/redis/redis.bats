@@ -49,9 +49,10 @@ load redis
 
 @test "a replica that loads its data delays the failover" {
 	lose_primary_now
-	on node2 "printf '%s\n' 'key-load-delay 20000' 'loading-process-events-interval-bytes 1024' >>/etc/redis/redis.conf"
+	on node2 "printf '%s\n' 'key-load-delay 2000' 'loading-process-events-interval-bytes 1024' >>/etc/redis/redis.conf"
 	cli node2 "config set replica-read-only no"
-	for i in {1..10}; do put node2 "more-$i"; done
+	# A loading server answers only after each KiB of its file. So many quick keys let it answer within quorate's timeout.
+	cli node2 "eval \"for i = 1, 50000 do redis.call('set', 'more/' .. i, 'value') end\" 0"
 	on node2 "systemctl stop $unit; systemctl start --no-block $unit"
 	until_ 60 eval "cli node2 ping 2>&1 | grep LOADING"
 	type_in 'quorate run redis/failover'
@@ -124,6 +125,8 @@ switches() {
 }
 
 @test "a fenced primary starts again, unless it has lost its last writes" {
+	put node1 unsaved
+	until_ 10 all_have "$(contents node1)"
 	lose_primary_now
 	printf '%s\n' 'steps:' '  - { on: node1, become: true, script: fence.sh }' >"$QUORATE_LAB/fence.yaml"
 	cp -r "$root"/runbooks/redis/scripts/* "$QUORATE_LAB"
