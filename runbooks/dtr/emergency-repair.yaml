@@ -114,7 +114,7 @@ preconditions:
         image: ${{ dtr.default_image(state.dtr) }}
   - id: image-known
     check: inputs.image ~= nil
-    message: quorate cannot find out the version of DTR, because no replica has a container left.
+    message: quorate cannot find out the version of DTR.
     fix:
       advice: Name the image of DTR's tool in the version that was installed
       runbook: dtr/emergency-repair
