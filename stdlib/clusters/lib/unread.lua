@@ -1,5 +1,6 @@
 -- What a person must do about a member that quorate could not read, or that has a fault without a runbook.
 
+local members = library "clusters/members"
 local lib = {}
 
 local or_switch_off = " Or switch its machine off, so that you can attest it."
@@ -41,9 +42,9 @@ end
 function lib.advise(c, name)
   local value = c.members[name].value
   if type(value) == "table" and type(value.advice) == "string" then return "On " .. name .. ": " .. value.advice end
-  if type(value) == "table" and type(value.managed_by) == "string" and value.managed_by ~= "" then
-    return value.managed_by .. " manages " .. name .. ". Examine this member with the commands and the log of " ..
-      value.managed_by .. "."
+  local manager = c.members[name].cause == "failed" and members.find_manager{ members = { [name] = c.members[name] } }
+  if manager then
+    return manager .. " manages " .. name .. ". Examine this member with the commands and the log of " .. manager .. "."
   end
   local text = advice[c.members[name].cause or ""] or
     "Check the login to NAME, and the command or request under 'clusters' in the site."
