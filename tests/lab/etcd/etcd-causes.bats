@@ -46,7 +46,7 @@ restart() { on node1 systemctl restart etcd && until_ 30 ctl node1 endpoint heal
 	shows 0
 	names_not "$screen" quota
 
-	restart # without descriptors, etcd ends at its next purge of files, which comes every 30 s (seen on etcd 3.4.23)
+	restart # without descriptors, etcd ends at its next purge of files, within 30 s (purgeFileInterval in etcdserver/server.go)
 	on node1 'pid=$(systemctl show -p MainPID --value etcd)
 		runuser -u etcd -- prlimit --pid $pid --nofile=$(ls /proc/$pid/fd | wc -l)'
 	shows 1 'descriptors left'
