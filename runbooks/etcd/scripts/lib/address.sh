@@ -3,7 +3,8 @@
 
 # Prints a problem if etcd would listen at an address that this machine lacks.
 explain_listening() {
-  read -r value </proc/sys/net/ipv4/ip_nonlocal_bind && [ "$value" = 0 ] && command -v ip >/dev/null || return 0
+  # dash's `read` takes one byte at a time, and fails on a number in /proc/sys (seen with dash 0.5.12).
+  [ "$(cat /proc/sys/net/ipv4/ip_nonlocal_bind)" = 0 ] && command -v ip >/dev/null || return 0
   local_host=
   for setting in listen-peer-urls listen-client-urls; do
     find_value "$boot_options" "$setting"
