@@ -108,6 +108,34 @@ cases:
       never: ["replace[node1].leave", "replace[node1].machine", "replace[node1].join"]
       state: state.swarm.quorum.voters == 3 and state.swarm.nodes.old1 == nil
 
+  - name: a manager that has joined again by hand gets the labels of its old record
+    world: worlds/healthy.yaml
+    set: &rejoined
+      swarm.managers.old1: { name: node1, host: node1, addr: "10.0.0.1:2377", answers: false,
+        in_raft: true, reachability: reachable, members: [] }
+      swarm.nodes.old1: { name: node1, host: node1, role: manager, in_raft: true, state: down,
+        availability: active, labels: { rack: r7 }, addr: 10.0.0.1, ghost: true }
+      swarm.quorum: { held: true, voters: 4, needed: 3, answering: 4, why: 3 of 4 managers answer }
+    attest: []
+    expect:
+      order: ["replace[node1].remove", "replace[node1].rejoined[node1].labels"]
+      never: ["replace[node1].join", "replace[node1].labels"]
+      state: state.swarm.nodes[swarm.node_id(state.swarm, "node1")].labels.rack == "r7"
+
+  - name: if these labels cannot be set, the swarm keeps them
+    world: worlds/healthy.yaml
+    set: *rejoined
+    attest: []
+    fail: { "replace[node1].rejoined[node1].labels": failed }
+    expect: { exit: 1, state: state.swarm.places.node1.labels.rack == "r7" }
+
+  - name: a config that cannot be deleted is reported
+    world: worlds/healthy.yaml
+    set: *rejoined
+    attest: []
+    fail: { "replace[node1].rejoined[node1].forget": failed }
+    expect: { exit: 1 }
+
   - name: if the lost manager is not in the site, a worker takes its place
     set: &not_in_site
       swarm.managers.cccc3node3ccccccccccccccc: { host: node3, addr: "10.0.0.3:2377",

@@ -142,8 +142,27 @@ steps:
           data_path_addr: >-
             ${{ inputs.data_path_addr[item.name]
             or (steps.leave.outputs.addresses or {}).data_path_addr }}
+      - id: rejoined
+        if: steps.join.skipped
+        for_each: >-
+          ${{ filter(swarm.unrestored_nodes(state.swarm),
+          function(node) return node.name == item.name end) }}
+        steps:
+          - id: labels
+            title: Give ${{ item.name }} ${{ item.text }} of its former node
+            uses: swarm.add_labels
+            with:
+              node_id: ${{ item.node_id }}
+              labels: ${{ item.labels }}
+              availability: ${{ item.availability }}
+          - id: forget
+            title: Delete the config that has kept the labels of ${{ item.name }}
+            uses: swarm.forget_place
+            with: { name: "${{ item.name }}" }
       - id: labels
-        if: steps.join.skipped and not steps.machine.ok and count(item.labels) > 0
+        if: >-
+          steps.join.skipped and not steps.machine.ok and count(item.labels) > 0
+          and swarm.node_id(state.swarm, item.name) == ""
         fail: >-
           ${{ item.name }} has not joined, so the swarm keeps its labels. When its new machine runs,
           ${{ suggest('repair') }} joins it with these labels

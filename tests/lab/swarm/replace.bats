@@ -60,6 +60,7 @@ removed() { [[ $(docker_on "$(voice)" node ls -q | wc -l) = 2 ]]; }
 @test "diagnose finds no fault, and no lost manager" {
 	nothing_left_for swarm/replace-manager
 	cli_shows "node1 node2 node3"
+	same "map[zone:c]" docker_on node1 node inspect node3 --format '{{.Spec.Labels}}'
 }
 
 replace_when_removed() { until_ 200 removed && replace node3; }
@@ -90,4 +91,5 @@ replace_when_removed() { until_ 200 removed && replace node3; }
 	same 0 requests node3 ' POST .*/swarm/'
 	nothing_left_for swarm/replace-manager
 	cli_shows "node1 node2 node3"
+	same "map[zone:c]" docker_on node1 node inspect node3 --format '{{.Spec.Labels}}'
 }
