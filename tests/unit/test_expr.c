@@ -182,6 +182,7 @@ static void seen_returns_nil_and_the_reason_for_an_unobserved_fact(void **state)
         {"seen(inputs, \"m\").x", "1"},
         {"seen(inputs, \"missing\") == nil", "true"},
         {"seen(inputs, \"later\")", "unknown steps.a"},
+        {"seen(unobserved(\"why\"), \"a\")", "unobserved why"},
         {"seen({ a = unobserved(\"why\") }, \"a\") == nil", "true"},
         {"select(2, seen({ a = unobserved() }, \"a\"))", "\"no reason given\""},
         {"count({ inputs }, function(t) return seen(t, \"locked\") == false end)", "0"},

@@ -26,6 +26,8 @@ static int f_tostring(lua_State *L) {
 static int f_seen(lua_State *L) {
     bool unobserved;
     lua_settop(L, 2);
+    if (opaque_text(L, 1, &unobserved)) /* the table itself is missing, so this ends the expression like t[key] */
+        lua_gettable(L, 1);
     if (!view_raw(L, 1)) {
         luaL_checktype(L, 1, LUA_TTABLE);
         lua_pushvalue(L, 1);
