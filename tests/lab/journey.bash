@@ -103,16 +103,18 @@ type_in() {
 	(cd "$desk" && HOME=$desk XDG_STATE_HOME=$desk NO_COLOR=1 PATH=$desk/bin:$PATH timeout --kill-after=10 900 bash -c "$line") \
 		>"$BATS_FILE_TMPDIR/$screen.out" 2>&1 </dev/null 3>&- &
 	pid=$!
-	while sleep 0.3 && kill -0 "$pid" 2>/dev/null; do [[ $has_added ]] || ! run_on_machines add || has_added=yes; done
+	while [[ $line = *' swarm/'* || $line = *' repair'* || $line = *' resume '* ]] && sleep 0.5 && kill -0 "$pid" 2>/dev/null; do
+		[[ $has_added || $(<"$BATS_FILE_TMPDIR/$screen.out") != *run:* ]] || ! run_on_machines add || has_added=yes
+	done
 	wait "$pid" || status=$?
 	[[ ! $has_added ]] || run_on_machines del
 	echo "$status" >"$BATS_FILE_TMPDIR/$screen.rc"
 }
 
 # Prints the commands that the last screen suggests. The log of a run, which has a time on each line, does not count.
-# Neither does the end that a plan expects, or the hint at more details. The commands of warnings come last.
+# Neither do the steps of a plan, the end that it expects, or the hint at more details. The commands of warnings come last.
 suggested() {
-	said "$screen" | sed -E '/^[0-9:]{8}  /d; /^  Expected at the end/,/^$/d; /^more /d' |
+	said "$screen" | sed -E '/^[0-9:]{8}  /d; /^( {2,3}1 [a-z]|  Expected at the end)/,/^$/d; /^more /d' |
 		awk '/^[A-Z]/ { is_warning = /^WARNING/ } is_warning { last = last $0 "\n"; next } { print } END { printf "%s", last }' |
 		sed -e ':more' -e '/\\$/ { N; s/\\\n */ /; b more' -e '}' |
 		grep -oE 'quorate (diagnose|plan|run|new site --update) [^()]*$' | grep -vE '^quorate diagnose again|--site$' | tr -s ' ' || true
@@ -123,7 +125,7 @@ suggested() {
 # operator types a command that is suggested for afterwards at the end. Sets `quorum_after` to the seconds from the start of a run
 # until it has forced a new cluster.
 follow() {
-	local line forced_at later='' next=''
+	local line forced_at node later='' next=''
 	while :; do
 		line=${next:-$({ suggested | grep -E -- "${1:-.}" || suggested; } | head -n 1)} next=''
 		later=$(said "$screen" | sed -nE 's/^Afterwards, [^:]*: (quorate .*)/\1/p' | grep . || echo "$later")
@@ -133,6 +135,10 @@ follow() {
 		forced_at=$(said "$screen" | awk '$2 == "ok" && ($3 == "force" || $3 == "autolocked.rebuild") { print $1 }')
 		# shellcheck disable=SC2034
 		[[ ! $forced_at ]] || quorum_after=$((($(date -ud "$forced_at" +%s) - began + 86400) % 86400))
+		while node=$(find_engine_to_restart "$screen") && ((typed < 16)); do
+			"$lab" stop "$node" && "$lab" start "$node"
+			type_in 'quorate resume last --retry --yes'
+		done
 		case $(cut -d' ' -f2 <<<"$line"):$(status_of "$screen") in
 		run:0 | diagnose:0) [[ $later ]] || return 0; next=$later later='' ;;
 		new:0 | plan:0 | diagnose:1 | run:11) ;;

@@ -42,6 +42,9 @@ refuses() {
 	has_ids 'failed check' "$(json_of refusal 'select(.type == "plan").preconditions[] | select(.held != true).id')" "$1"
 }
 
+# plan_id NAME: prints the value of --approve that the output of NAME offers for its plan.
+plan_id() { said "$1" | grep -m 1 -oP -- '--approve \K\S+@[0-9a-f]+'; }
+
 # last_run FILTER: applies a jq filter to each record of the newest run.
 last_run() { "$QUORATE" show last -o json --site "${SITE:-$QUORATE_LAB/site.yaml}" | jq -r "$1"; }
 

@@ -158,10 +158,10 @@ says() { said "$1" | grep -qiE -- "$2" || { echo "$1: no line has '$2'"; return 
 says_not() { ! said "$1" | grep -iE -- "$2"; }
 
 # drill ARGUMENT...: runs `quorate drill` under the name `drill`. Fails and prints the output, unless a case has passed and
-# none has failed. Without --crashes among the arguments, the drill gets CRASHES crashes (default: 3), which SEED selects.
+# none has failed. The drill gets CRASHES crashes, which SEED selects. They double its time, so the default is 0 without FULL=1.
 drill() {
-	local crashes=(--crashes "${CRASHES:-3}" --seed "${SEED:-$((EPOCHSECONDS % 1000000))}")
-	[[ ${CRASHES-} != 0 && " $* " != *' --crashes '* ]] || crashes=()
+	local count=${CRASHES:-${FULL:+3}} crashes=()
+	((${count:-0} == 0)) || crashes=(--crashes "$count" --seed "${SEED:-$((EPOCHSECONDS % 1000000))}")
 	LIMIT=${LIMIT:-3000} quorate_as drill drill --yes "${crashes[@]}" "$@"
 	said drill | sed -En '/works after|the run took/s/^/# /p' >&3
 	exits drill 0 && says drill '(^|[^0-9])[1-9][0-9]* passed' && return
@@ -182,7 +182,7 @@ completes() {
 # An engine can do this if it leaves just after a demotion or a join. NAME gets the output and the status of the resumed run.
 restart_if_asked() {
 	local node last=$1 restarted=''
-	while node=$(said "$last" | grep -m 1 -oP 'Restart the engine of \Knode\d(?=, and repeat this step)'); do
+	while node=$(find_engine_to_restart "$last"); do
 		exits "$last" 1
 		[[ $restarted != *"$node"* ]] || { echo "the restart of $node has not helped"; return 1; }
 		echo "# the engine of $node has kept a network, and is restarted" >&3
@@ -194,6 +194,8 @@ restart_if_asked() {
 		status_of resumed >"$BATS_FILE_TMPDIR/$1.rc"
 	done
 }
+
+find_engine_to_restart() { said "$1" | grep -m 1 -oP 'Restart the engine of \Knode\d(?=, and repeat this step)'; }
 
 # ---- the state of the swarm, read from the engines
 

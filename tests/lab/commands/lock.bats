@@ -242,7 +242,7 @@ quiet() { grep -q ' start ' "$W/$1.out" || same "" grep -E "/volumes/$2$" <("$la
 	grep -q 'in use' "$W/export.err"
 	as bob two import "$W/run.jsonl"
 	exits two 0
-	as bob three resume last --yes
+	as bob three resume last --yes --approve resume.machines # each operator has own sockets
 	exits three 8
 	names three "quorate unlock $(holder_on node1)" # quorate does not offer this for a process that it can see
 	holder_everywhere

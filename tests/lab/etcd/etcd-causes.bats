@@ -86,7 +86,7 @@ restart() { on node1 systemctl restart etcd && until_ 30 ctl node1 endpoint heal
 	[[ $(contents node1) = *first/20* ]]
 }
 
-@test "the log shows a rejected certificate, and a firewall" {
+@test "the log shows a rejected certificate, and the advice names a closed peer port" {
 	use_tls
 	etcd_up 3
 	is_quiet
@@ -94,6 +94,5 @@ restart() { on node1 systemctl restart etcd && until_ 30 ctl node1 endpoint heal
 	shows 0 'rejected connection' certificate
 	cut_peers node3
 	until_ 30 has_no_leader node3
-	shows 1
-	says "$screen" 'timeout|deadline'
+	shows 1 node3 'peer port'
 }

@@ -198,7 +198,7 @@ break_long_input() {
 		    steps:
 		      - copy: { content: "new\n", dest: "/srv/count/${{ item }}/file" }
 		      - { shell: 'echo try >>log; [ "$(wc -l <log)" -ge 2 ]', retry: { attempts: 5, delay: 100ms } }
-		      - { shell: echo poll >>log; wc -l <log, until: "outputs.value >= 5", every: 100ms }
+		      - { shell: echo poll >>log; wc -l <log, until: "outputs.value >= 5", every: 100ms, repeatable: false }
 		      - shell: echo fail >>log; exit 1
 		        rescue: [{ on: node1, shell: echo rescue >>log, cwd: "/srv/count/${{ item }}" }]
 		    always: [{ shell: echo cleanup >>log }]

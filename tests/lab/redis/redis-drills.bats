@@ -24,8 +24,7 @@ install_cluster() {
 }
 
 @test "the drills of failover pass" { drill redis/failover; }
-@test "the drills of rejoin pass" { drill redis/rejoin; }
+@test "the drills of rejoin pass, also with crashes" { CRASHES=3 drill redis/rejoin; }
 @test "the drills of resolve pass" { drill redis/resolve; }
 @test "the drills of switchover pass" { drill redis/switchover; }
-@test "the drills of backup pass" { drill redis/backup; }
 @test "the drills of restore pass" { drill redis/restore; }

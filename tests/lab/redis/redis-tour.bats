@@ -72,5 +72,5 @@ setup() {
 
 @test "a drill passes" {
 	"$lab" save
-	CRASHES=0 drill redis/backup
+	drill redis/backup
 }

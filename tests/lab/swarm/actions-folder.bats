@@ -60,8 +60,14 @@ unlock_now() {
 	tar -tzf "$work/swarm.tgz" | grep -qx swarm/docker-state.json
 	act 0 swarm.extract node=node3 "file=$work/swarm.tgz" "root=$root"
 	cmp "$root/swarm/docker-state.json" "$root/copy/docker-state.json"
-	act 0 swarm.unpack node=node3 "file=$work/swarm.tgz" "root=$root"
-	act 0 swarm.put_in_place node=node3 "root=$root"
+	cat >"$work/restore.yaml" <<-END # the unpacked folder belongs to its run
+		steps:
+		  - { uses: swarm.unpack, with: { node: node3, file: "$work/swarm.tgz", root: "$root" } }
+		  - { uses: swarm.put_in_place, with: { node: node3, root: "$root" } }
+	END
+	completes "$work/restore.yaml" --events 0
+	ran swarm.unpack node file root
+	ran swarm.put_in_place node root
 	cmp "$root/swarm/docker-state.json" "$root/copy/docker-state.json"
 	act 0 swarm.start_engine node=node3
 	managers_are node1 node2 node3

@@ -26,7 +26,7 @@ teardown() { lab_evidence; }
 	done
 	exits run 4
 	same "" "$lab" changes
-	names run 'plan swarm/recover-quorum' key_file=FILE
+	names run swarm/recover-quorum key_file=FILE
 	[[ $(raft_state node1) = 'active true'* ]]
 }
 

@@ -30,7 +30,7 @@ has_no_fault() { diagnoses "$@" && exits findings 0; }
 	docker_on node1 service update -q --constraint-rm node.hostname==node2 db
 	until_ 60 in_db node2 true
 	quorate_as risk check --live
-	names risk '--accept-risk volume-db'
+	names risk '--accept-risk swarm.volume-db'
 	quorate_as accepted check --live --accept-risk volume-db
 	exits accepted 0
 	docker_on node1 node update --availability drain node2

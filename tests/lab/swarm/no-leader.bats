@@ -25,10 +25,10 @@ replace_leader() {
 	local old other=node1
 	old=$(leader_name node1)
 	[[ $old != node1 ]] || other=node2
-	docker_on "$other" node demote "$old"
+	until_ 20 docker_on "$other" node demote "$old" # the engine refuses it if it has just updated the record itself
 	until_ 60 same 2 eval "nodes_of $other 'select(.ManagerStatus) | .ID' | wc -l"
 	until_ 60 same "ready ready ready ready" eval "nodes_of $other .Status.State | xargs"
-	docker_on "$other" node promote "$old"
+	until_ 20 docker_on "$other" node promote "$old"
 	until_ 60 same 3 count reachable_managers
 	until_ 60 one_leader
 }

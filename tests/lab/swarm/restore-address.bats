@@ -51,7 +51,9 @@ write_site() {
 	"$lab" stop node1
 	"$lab" start node1
 	write_site 3
-	LIMIT=600 quorate_as right resume last --retry --yes --attest "$old,$old"
+	quorate_as moved resume last --retry --yes --attest "$old,$old"
+	exits moved 5 # the site now has another address for node1
+	LIMIT=600 quorate_as right resume last --retry --yes --attest "$old,$old" --approve "$(plan_id moved)"
 	exits right 0
 	one_leader
 	same "node1 node2 node4" eval 'reachable_managers | xargs'

@@ -108,7 +108,7 @@ approve() { quorate_as approved repair --approve "$(said "$1" | grep -om 1 'swar
 	# With segmentation offload, a virtual link carries several segments of TCP as one packet, whatever the MTU is.
 	for node in node1 node2 node3; do
 		"$lab" ssh $node ip link set eth0 gso_max_segs 1
-		"$lab" ssh $node iptables -t raw -I PREROUTING -p udp -m length --length 1401:65535 -j DROP
+		"$lab" ssh $node iptables -t raw -I PREROUTING -p udp --dport 4789 -m length --length 1401:65535 -j DROP
 	done
 	run ! loads_page
 	quorate_as small repair

@@ -1,6 +1,6 @@
 # node1 runs kube-apiserver. Its manifest is that of `kubeadm init`, so without its data it leads
 # an empty cluster, or follows the others again if they have just held an election. The other
-# members have joined, and crash without their data. So only their loss is always a fault.
+# members have joined, and crash without their data, unless their loss causes an election.
 cases:
   - name: one member loses its data
     vars: { tag: "${{ run.id }}", lost: [node3] }
@@ -11,6 +11,7 @@ cases:
         become: true
         script: drills/write.sh
         until: outputs.status == 0
+      - { on: node3, become: true, script: drills/follow.sh, until: outputs.status == 0 }
       - &lose
         for_each: ${{ vars.lost }}
         on: ${{ item }}
