@@ -39,6 +39,15 @@ cases:
         - "swarm.is_leader(state.swarm, 'node1')"
         - swarm.problem_summary(state.swarm) == ""
 
+  - name: old managers that the site lacks need an attestation, and break no rule of the quorum
+    set:
+      swarm.engines.node2: null
+      swarm.engines.node3: null
+      swarm.managers.bbbb2node2bbbbbbbbbbbbbbb.name: null
+      swarm.managers.cccc3node3ccccccccccccccc.name: null
+    attest: []
+    expect: { exit: 5 }
+
   - name: the only manager is restored without a forced cluster
     set: &only
       swarm.managers.bbbb2node2bbbbbbbbbbbbbbb: null

@@ -146,7 +146,8 @@ restoring.restore_needs = func {
     local old_managers = control.attests(state, { node = not lacks_machine and inputs.node or nil,
                                                   old_address = case.new and inputs.address })
     local unattested = filter(keys(old_managers), function(name) return not contains(run.attested or {}, name) end)
-    return { open = open, text = describe_needs(texts, unattested) }
+    local words = map(unattested, function(name) return s.engines[name] and name or name .. ":untried" end)
+    return { open = open, text = describe_needs(texts, words) }
   end,
 }
 

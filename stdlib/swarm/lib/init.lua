@@ -284,7 +284,8 @@ function lib.settle(s, why)
     local e, available = m.name and s.engines[m.name], lib.is_available(m)
     m.leader = m.answers and available and s.leader or nil
     -- An unavailable manager that answers stays unreachable.
-    if available or not m.answers then m.reachability = s.leader and (available and "reachable" or "unreachable") or "unknown" end
+    -- A majority that quorate cannot ask has a leader, too.
+    if available or not m.answers then m.reachability = held and (available and "reachable" or "unreachable") or "unknown" end
     if available and e and e.answers and e.node_id == id then
       e.leader = s.leader
       if s.leader then
