@@ -157,6 +157,11 @@ exits() { [[ $(status_of "$1") = "$2" ]] || { echo "$1: wanted exit $2, got $(st
 says() { said "$1" | grep -qiE -- "$2" || { echo "$1: no line has '$2'"; return 1; }; }
 says_not() { ! said "$1" | grep -iE -- "$2"; }
 
+# sampled N: for variants of one proof, such as the same table with each login shell. SEED selects every Nth, and FULL=1 all.
+sampled() {
+	[[ ${FULL-} ]] || (((BATS_TEST_NUMBER + ${SEED:-0}) % $1 == 0)) || skip "SEED selects another variant. FULL=1 runs all"
+}
+
 # drill ARGUMENT...: runs `quorate drill` under the name `drill`. Fails and prints the output, unless a case has passed and
 # none has failed. The drill gets CRASHES crashes, which SEED selects. They double its time, so the default is 0 without FULL=1.
 drill() {

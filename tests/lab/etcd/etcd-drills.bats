@@ -22,9 +22,9 @@ setup() { lab_need; }
 teardown_file() { lab_close; }
 teardown() { hosts_evidence; }
 
-@test "the drills of recover pass" { drill etcd/recover; }
-@test "the drills of restore pass" { drill etcd/restore; }
-@test "the drills of replace pass" { drill etcd/replace; }
-@test "the drills of isolate pass" { drill etcd/isolate; }
-@test "the drills of start pass" { drill etcd/start; }
-@test "the drills of restart pass" { drill etcd/restart; }
+@test "the drills of recover pass" { sampled 3; drill etcd/recover; }
+@test "the drills of restore pass" { sampled 3; drill etcd/restore; }
+@test "the drills of replace pass" { sampled 3; drill etcd/replace; }
+@test "the drills of isolate pass" { sampled 3; drill etcd/isolate; }
+@test "the drills of start pass" { sampled 3; drill etcd/start; }
+@test "the drills of restart pass" { sampled 3; drill etcd/restart; }

@@ -130,10 +130,10 @@ repaired() {
 	done
 }
 
-# survives_reboots CONTENTS NODE...: cuts the power of each host in turn, and then of all hosts.
+# survives_reboots CONTENTS NODE...: cuts the power of all hosts. With FULL=1, first that of each host in turn.
 survives_reboots() {
 	local node nodes=("${@:2}")
-	for node in "${nodes[@]}" "${nodes[*]}"; do
+	for node in ${FULL:+"${nodes[@]}"} "${nodes[*]}"; do
 		# shellcheck disable=SC2086
 		"$lab" kill $node && "$lab" start $node
 		until_ 30 agree "${nodes[@]}"

@@ -129,9 +129,10 @@ inject_faults() {
 	done
 }
 
-# survives_faults COUNT
+# survives_faults COUNT: FULL=1 injects three times as many.
 survives_faults() {
-	local faults=$1 commands=$(($1 * commands_per_fault))
+	local faults=$(($1 * ${FULL:+3 * }1))
+	local commands=$((faults * commands_per_fault))
 	write_book
 	remember_files
 	operate 3>&- &
@@ -149,12 +150,12 @@ survives_faults() {
 	nothing_is_left
 }
 
-@test "each command runs once, and each output reaches the journal" { survives_faults 125; }
+@test "each command runs once, and each output reaches the journal" { survives_faults 45; }
 
 @test "the same with a full disk on two hosts" {
 	"$lab" disk node2 full
 	"$lab" disk node3 full
-	survives_faults 40
+	survives_faults 15
 }
 
 @test "the same without shared connections, through a wrapper that prints its own texts" {
@@ -169,5 +170,5 @@ survives_faults() {
 		[ $status = 0 ] || echo "ERROR: ssh has ended with status $status" >&2
 		exit $status
 	END
-	PATH=$BATS_TEST_TMPDIR/bin:$PATH survives_faults 40
+	PATH=$BATS_TEST_TMPDIR/bin:$PATH survives_faults 15
 }

@@ -113,9 +113,9 @@ over_ssh_with() {
 }
 
 @test "on quorate's own machine" { everywhere localhost; }
-@test "over ssh, with the login shell bash" { over_ssh_with /usr/bin/bash; }
-@test "over ssh, with the login shell dash" { over_ssh_with /usr/bin/dash; }
-@test "over ssh, with the login shell of BusyBox" { over_ssh_with /usr/local/bin/ash; }
-@test "over ssh, with the login shell zsh" { over_ssh_with /usr/bin/zsh; }
-@test "over ssh, with the login shell tcsh" { over_ssh_with /usr/bin/tcsh; }
-@test "over ssh, with the login shell fish" { over_ssh_with /usr/bin/fish; }
+@test "over ssh, with the login shell bash" { sampled 3; over_ssh_with /usr/bin/bash; }
+@test "over ssh, with the login shell dash" { sampled 3; over_ssh_with /usr/bin/dash; }
+@test "over ssh, with the login shell of BusyBox" { sampled 3; over_ssh_with /usr/local/bin/ash; }
+@test "over ssh, with the login shell zsh" { sampled 3; over_ssh_with /usr/bin/zsh; }
+@test "over ssh, with the login shell tcsh" { sampled 3; over_ssh_with /usr/bin/tcsh; }
+@test "over ssh, with the login shell fish" { sampled 3; over_ssh_with /usr/bin/fish; }

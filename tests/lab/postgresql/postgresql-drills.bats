@@ -10,8 +10,8 @@ load ../crash
 load ../primary
 load postgresql
 
-@test "the drills of failover pass" { drill postgresql/failover; }
-@test "the drills of rejoin pass" { drill postgresql/rejoin; }
-@test "the drills of resolve pass" { drill postgresql/resolve; }
-@test "the drills of switchover pass" { drill postgresql/switchover; }
-@test "the drills of restart pass" { drill postgresql/restart; }
+@test "the drills of failover pass" { sampled 3; drill postgresql/failover; }
+@test "the drills of rejoin pass" { sampled 3; drill postgresql/rejoin; }
+@test "the drills of resolve pass" { sampled 3; drill postgresql/resolve; }
+@test "the drills of switchover pass" { sampled 3; drill postgresql/switchover; }
+@test "the drills of restart pass" { sampled 3; drill postgresql/restart; }

@@ -23,8 +23,8 @@ install_cluster() {
 	echo 'clusters: { redis: { system: redis, members: "${{ site.groups.hosts }}", confirm: 1s } }' >>"$QUORATE_LAB/site.yaml"
 }
 
-@test "the drills of failover pass" { drill redis/failover; }
-@test "the drills of rejoin pass, also with crashes" { CRASHES=3 drill redis/rejoin; }
-@test "the drills of resolve pass" { drill redis/resolve; }
-@test "the drills of switchover pass" { drill redis/switchover; }
-@test "the drills of restore pass" { drill redis/restore; }
+@test "the drills of failover pass" { sampled 3; drill redis/failover; }
+@test "the drills of rejoin pass, also with crashes" { sampled 3; CRASHES=3 drill redis/rejoin; }
+@test "the drills of resolve pass" { sampled 3; drill redis/resolve; }
+@test "the drills of switchover pass" { sampled 3; drill redis/switchover; }
+@test "the drills of restore pass" { sampled 3; drill redis/restore; }

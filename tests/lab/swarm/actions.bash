@@ -27,7 +27,16 @@ to_run() {
 	while read -r action; do
 		echo "$action fewest"
 		inputs_of "$action" | awk -v action="$action" '{ print action, "with", $1 }'
-	done | sort
+	done | grep -vE "^($(left_to_runbooks | paste -sd '|'))( |$)" | sort
+}
+
+# These calls need a fault that only their runbooks prepare. The tours run these runbooks.
+left_to_runbooks() {
+	printf '%s\n' {ucp,dtr}.copy_volumes etcd.read_log_end \
+		swarm.{add_labels,check_unlock_key,forget_place,forward_addresses,remove_leftovers,repair_engine,restart_engine} \
+		'swarm.force_new_cluster with '{keep_last_changes,key_file} 'swarm.leave with '{copy,rejoin} \
+		'swarm.remove_node with place' 'swarm.demote with rejoin' \
+		'swarm.demote fewest' # it needs one of two optional inputs
 }
 
 # ran ACTION INPUT...: records that the action has succeeded with these inputs.

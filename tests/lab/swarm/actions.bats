@@ -148,7 +148,9 @@ ended() {
 	id=$(id_of node4)
 	act 0 swarm.set_availability "node_id=$id" availability=drain
 	same "worker drain map[]" record_of "$id"
-	act 0 swarm.set_availability "node_id=$id" availability=active
+	act 0 swarm.set_availability "node_id=$id" node=node4 availability=active
+	act 0 swarm.promote "node_id=$id"
+	act 0 swarm.demote node=node4
 	act 0 swarm.promote "node_id=$id"
 	same "node1 node2 node3 node4" eval 'reachable_managers | xargs'
 	act 0 swarm.demote "node_id=$id"

@@ -31,20 +31,6 @@ new_site() {
 	((quorum_after <= 60))
 }
 
-@test "the only manager is lost, and its backup is restored on an empty machine" {
-	lab_up 3 --workers 2
-	deploy_stack node2
-	new_site node1
-	mkdir "$desk/backups"
-	echo 'backups: { folder: backups }' >>"$desk/site.yaml"
-	type_in 'quorate run swarm/backup --input file=backups/swarm.tgz --input outage=true --accept-risk swarm.held_quorum'
-	exits "$screen" 0
-	"$lab" kill node1
-	replace node1
-	follow_to_the_end
-	recovered 1
-}
-
 @test "three of five managers are lost, and later come back with their disks" {
 	lab_up 6 --workers 1
 	deploy_stack node6

@@ -157,23 +157,27 @@ tear() {
 }
 
 @test "a failed removal of a service removes nothing" {
+	sampled 2
 	lab_up 2 --ssh
 	fail_removal service
 }
 
 @test "a failed removal of a secret removes nothing in an autolocked swarm" {
+	sampled 2
 	lab_up 2 --ssh --autolock
 	fail_removal secret --input key_file="$QUORATE_LAB/unlock-key"
 }
 
-@test "a failed removal of a config removes nothing" {
-	lab_up 2 --ssh
-	fail_removal config
-}
-
 @test "a failed removal of a network removes nothing in an autolocked swarm" {
+	sampled 2
 	lab_up 2 --ssh --autolock
 	fail_removal network --input key_file="$QUORATE_LAB/unlock-key"
+}
+
+@test "a failed removal of a config removes nothing" {
+	sampled 2
+	lab_up 2 --ssh
+	fail_removal config
 }
 
 @test "of two locked survivors the newer one wins, and the plan for the other names the secret that it lacks" {

@@ -123,5 +123,5 @@ repair_sequence() {
 	until_ 30 tasks_run web 3
 }
 
-@test "sequence 1 is repaired" { repair_sequence 0; }
-@test "sequence 2 is repaired" { repair_sequence 1; }
+@test "sequence 1 is repaired" { sampled 2; repair_sequence 0; }
+@test "sequence 2 is repaired" { sampled 2; repair_sequence 1; }

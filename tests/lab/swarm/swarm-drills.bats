@@ -13,7 +13,7 @@ teardown_file() { lab_close; }
 setup() { lab_need; }
 teardown() { lab_evidence; }
 
-@test "the drills of a lost quorum pass" { drill swarm/recover-quorum; }
-@test "the drills of a lost manager pass" { drill swarm/replace-manager; }
-@test "the drill of a restore passes" { drill swarm/restore; }
-@test "the drill of a locked manager passes" { drill swarm/unlock; }
+@test "the drills of a lost quorum pass" { sampled 3; drill swarm/recover-quorum; }
+@test "the drills of a lost manager pass" { sampled 3; drill swarm/replace-manager; }
+@test "the drill of a restore passes" { sampled 3; drill swarm/restore; }
+@test "the drill of a locked manager passes" { sampled 3; drill swarm/unlock; }
