@@ -53,7 +53,9 @@ newest_file() { sql node1 'select pg_walfile_name(pg_current_wal_lsn())'; }
 	until_ 60 led_by node1
 	crash node1
 	await_loss
-	quorate_as resumed resume "$run" --done wal.loss --yes
+	quorate_as outdated resume "$run" --done wal.loss --yes
+	exits outdated 6 # node1 has run since
+	quorate_as resumed resume "$run" --done wal.loss --yes --approve "$(plan_id outdated)"
 	exits resumed 5
 	says resumed 'attest node1'
 	same 'down alone alone' roles
