@@ -48,7 +48,8 @@ LIBOBJ := $(filter-out $(MAIN),$(OBJ)) $(OUT)/embedded.o $(SCRIPTS:%.c=$(OUT)/%.
 # order is the same on every machine.
 EMBED := $(shell { find -L stdlib runbooks -type f \( -name '*.lua' -o -name '*.yaml' -o -name '*.sh' \); \
     find interp/cmd/new/skeleton -type f; find runbooks/examples -type f ! -name '.*' ! -name '*~'; \
-    ls runbooks/COOKBOOK.md interp/runbook/*.yaml interp/cmd/*/*.yaml interp/ui/html/*.html interp/ui/html/*.css; } 2>/dev/null | LC_ALL=C sort -u)
+    ls runbooks/COOKBOOK.md interp/runbook/*.yaml interp/session/*/*.yaml interp/cmd/*/*.yaml interp/ui/html/*.html \
+        interp/ui/html/*.css; } 2>/dev/null | LC_ALL=C sort -u)
 # Runs before format 1.7 continue with the runbooks of their release. These are embedded as stdlib/released/VERSION.
 RELEASED := build/stdlib/released
 
@@ -337,6 +338,10 @@ test-plans: $(OUT)/tests/model/model
 
 test-screen: $(BIN)
 	@tests/run screen screen $(BIN)
+
+.PHONY: test-edits
+test-edits: $(BIN)
+	@tests/run edits edits $(BIN)
 
 test-members: $(BIN)
 	@tests/run members members $(BIN)

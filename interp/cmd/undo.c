@@ -191,7 +191,8 @@ static void print_dry_run(struct app *c, const struct rollback *r) {
 
 static int ask(struct app *c, const struct rollback *r, struct asker *asker, const char **ret_how) {
     /* `changed` keeps --approve from answering, if a step has the ID "undo" */
-    const struct question q = {.path = "undo", .differs = r->crosses, .changed = true, .word = r->crosses ? c->site->name : NULL,
+    const struct question q = {.path = "undo", .grade = r->crosses ? GRADE_RISK : GRADE_APPROVAL, .changed = true,
+                               .word = r->crosses ? c->site->name : NULL,
                                .text = r->crosses ? "Roll back the run past its point of no return?" : "Roll back the run?"};
     if (isatty(STDOUT_FILENO) || !isatty(STDIN_FILENO)) /* in all other cases, the asker shows the question */
         out_printf(stderr, "%s\n", q.text);

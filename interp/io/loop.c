@@ -11,6 +11,8 @@
 #include <unistd.h>
 #include <uv.h>
 
+enum { longest_wait_ms = 2000, longest_gap_ms = 10000 }; /* a loop that waits must not look suspended */
+
 struct work {
     uv_work_t req;
     struct loop *loop;
@@ -42,6 +44,8 @@ struct loop {
     bool hears_children;   /* the handler for SIGCHLD is installed */
     bool has_worked;       /* the worker threads exist */
     bool closing;
+    int64_t awake_mono, awake_wall; /* the last call of loop_suspensions */
+    size_t gaps;
     size_t ran;            /* number of callbacks and wake-ups (loop_wake) since the start of loop_once */
 };
 
@@ -92,12 +96,31 @@ static void guard_end(const struct sigaction *was) {
     sigaction(SIGABRT, was, NULL);
 }
 
+static volatile sig_atomic_t continuations;
+
+static void on_continue(int signo) {
+    (void)signo;
+    continuations++;
+}
+
+/* A frozen or sleeping machine sends no SIGCONT, and its monotonic clock can stop (clock_gettime(2)). */
+size_t loop_suspensions(struct loop *l) {
+    if (l->is_virtual)
+        return 0;
+    const int64_t mono = loop_now(l), wall = l->clock->wall_ms(l->clock);
+    l->gaps += l->awake_wall && (mono - l->awake_mono > longest_gap_ms || wall - l->awake_wall > longest_gap_ms);
+    l->awake_mono = mono;
+    l->awake_wall = wall;
+    return l->gaps + (size_t)continuations;
+}
+
 struct loop *loop_new(struct clock *clock) {
     struct sigaction was;
     struct loop *l = mem_alloc(sizeof *l);
     l->clock = clock;
     l->is_virtual = clock != clock_system();
     signal(SIGPIPE, SIG_IGN); /* otherwise, SIGPIPE would end the process if the peer has closed the connection (write(2)) */
+    sigaction(SIGCONT, &(struct sigaction){.sa_handler = on_continue, .sa_flags = SA_RESTART}, NULL);
     guard_begin(&was);
     if (uv_loop_init(&l->uv) || uv_async_init(&l->uv, &l->wake, on_wake))
         no_means();
@@ -398,6 +421,7 @@ static void jump(struct loop *l) {
 
 bool loop_once(struct loop *l) {
     l->ran = 0;
+    (void)loop_suspensions(l);
     uv_run(&l->uv, UV_RUN_NOWAIT);
     run_due(l);
     while (!l->ran) {
@@ -409,8 +433,10 @@ bool loop_once(struct loop *l) {
             run_due(l);
             continue;
         }
-        if (l->timers.n && !l->is_virtual) {
-            const int64_t d = l->timers.heap[0].due - loop_now(l);
+        if (!l->is_virtual) {
+            const int64_t due = l->timers.n ? l->timers.heap[0].due - loop_now(l) : longest_wait_ms;
+            const int64_t d = due < longest_wait_ms ? due : longest_wait_ms;
+            (void)loop_suspensions(l);
             uv_update_time(&l->uv);
             uv_timer_start(&l->alarm, on_alarm, d > 0 ? (uint64_t)d : 0, 0);
         }

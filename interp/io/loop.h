@@ -19,6 +19,8 @@ void loop_free(struct loop *l); /* stops everything on the loop, but waits for w
 struct clock *loop_clock(struct loop *l);
 int64_t loop_now(struct loop *l);           /* the clock's monotonic time in milliseconds */
 bool loop_is_virtual(const struct loop *l);
+/* Returns a number that grows whenever the process was stopped, or has not run for 10 s. */
+size_t loop_suspensions(struct loop *l);
 
 /* Waits until at least one callback is due, and runs all callbacks that are due. Returns false if nothing is running (no timer, work, process, watch or
  * loop_hold), because the loop would wait forever. Signal handlers do not count as running. */

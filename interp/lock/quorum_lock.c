@@ -347,7 +347,11 @@ bool quorum_lock_sure(struct quorum_lock *k, quorum_lock_fn *go, void *ud) {
     }
     struct clock *c = loop_clock(k->spec.loop);
     /* the monotonic clock stops while the machine is suspended, but the wall clock continues (clock_gettime(2)) */
-    const bool slept = c->mono_ms(c) - k->looked_mono > asleep_ms || c->wall_ms(c) - k->looked_wall > asleep_ms;
+    const bool is_old = c->mono_ms(c) - k->looked_mono > asleep_ms || c->wall_ms(c) - k->looked_wall > asleep_ms;
+    /* After a suspension, the timer can have begun a new check, whose answers are still missing. */
+    const size_t suspensions = loop_suspensions(k->spec.loop);
+    const bool slept = is_old || suspensions != k->suspensions;
+    k->suspensions = suspensions;
     if (!k->watching || (!slept && !k->waiting))
         return !k->partner || quorum_lock_sure(k->partner, go, ud);
     add_waiting(k, &k->waiting, go, ud);

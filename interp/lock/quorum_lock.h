@@ -74,8 +74,8 @@ bool quorum_lock_untouched(const struct quorum_lock *k);
 /* Returns NULL while the run is allowed to change the cluster. After the run has lost the lock, returns a text that explains
  * why. */
 const char *quorum_lock_lost(const struct quorum_lock *k);
-/* Call this before each change. Returns true if the last check began at most 10 s ago, or if quorate does not watch the lock.
- * Otherwise this process or its machine may have been suspended, and an operator may have removed the lock in the meantime. In
+/* Call this before each change. Returns true if quorate does not watch the lock, or has checked it within 10 s and since the
+ * last suspension of this process or its machine. Otherwise an operator may have removed the lock in the meantime. In
  * this case, the function returns false and checks the nodes again. After the check, the loop calls `go` once. In `go`, call
  * quorum_lock_lost. */
 bool quorum_lock_sure(struct quorum_lock *k, quorum_lock_fn *go, void *ud);

@@ -66,6 +66,7 @@ struct quorum_lock {
     bool gives_back;
     /* when quorate last began to check the lock on the nodes: time on the monotonic clock, and on the wall clock */
     int64_t looked_mono, looked_wall;
+    size_t suspensions;             /* loop_suspensions before the last change */
     struct waiting_act *waiting;    /* changes that wait until quorate has checked the nodes again */
     struct waiting_act *held_back;  /* changes that wait for the end of quorum_lock_hold */
     bool holds;

@@ -16,8 +16,22 @@ static bool has_inputs(const struct val *repairs) {
     return false;
 }
 
-/* Returns the finding that is this fault, or NULL. *ret_is_same: it still has the same repairs. */
-static const struct finding *find_match(const struct findings *found, const struct val *fault, bool *ret_is_same) {
+/* Returns the first value of each input. The inputs name the members of the fault. */
+static const struct val *list_subjects(struct arena *a, const struct val *repairs) {
+    struct val *all = val_map_new(a);
+    for (size_t i = 0; i < val_len(repairs); i++) {
+        const struct val *inputs = val_get(val_at(repairs, i), "inputs");
+        for (size_t k = 0; val_is(inputs, VAL_MAP) && k < val_len(inputs); k++)
+            if (!val_get(all, inputs->map.pairs[k].key))
+                val_map_set(a, all, inputs->map.pairs[k].key, inputs->map.pairs[k].val);
+    }
+    return all;
+}
+
+/* Returns the finding that is this fault, or NULL. *ret_is_same: it has the same code and members. Its list of repairs can differ
+ * between releases. */
+static const struct finding *find_match(struct arena *a, const struct findings *found, const struct val *fault,
+                                        bool *ret_is_same) {
     const struct val *repairs = val_get(fault, "repairs");
     const struct finding *similar = NULL;
     *ret_is_same = false;
@@ -27,11 +41,13 @@ static const struct finding *find_match(const struct findings *found, const stru
         const bool has_code = !strcmp(f->code, val_get_str(fault, "finding", ""));
         const bool has_text = has_code && !strcmp(f->what, val_get_str(fault, "what", ""));
         /* Inputs name the member. Without them, two findings can name one runbook for different reasons. */
-        if (repairs && val_equal(repairs, f->repairs) && (has_code || has_inputs(repairs))) {
+        const bool has_subjects = has_inputs(repairs) && val_equal(list_subjects(a, repairs), list_subjects(a, f->repairs));
+        if (has_text || (has_code && has_subjects) ||
+            (repairs && val_equal(repairs, f->repairs) && (has_code || has_inputs(repairs)))) {
             *ret_is_same = true;
             return f;
         }
-        if (has_text || (has_code && !similar && repairs && !has_inputs(repairs)))
+        if (has_code && !similar && repairs && !has_inputs(repairs))
             similar = f;
     }
     return similar;
@@ -45,7 +61,7 @@ static const struct site_cluster *cluster_of(const struct loader *ld, const stru
 const struct val *fault_in(struct arena *a, struct loader *ld, const struct val *fault, const struct val *values) {
     const struct findings found = look_at(a, ld, fault, values);
     bool is_same;
-    const struct finding *f = find_match(&found, fault, &is_same);
+    const struct finding *f = find_match(a, &found, fault, &is_same);
     const struct site_cluster *cluster = cluster_of(ld, fault, values);
     if (!f)
         return NULL;
@@ -100,7 +116,7 @@ struct fault_verdict fault_compare(struct arena *a, struct loader *ld, const str
     struct fault_verdict v = {.has_start = val_get(members, "start"), .has_writes = val_get(members, "writes")};
     const bool lacks_member = val_get_bool(members, "is_incomplete", false);
     bool is_same;
-    const struct finding *f = find_match(&found, fault, &is_same);
+    const struct finding *f = find_match(a, &found, fault, &is_same);
     const bool is_unseen = lacks_member || val_get(found.failed, code);
     if (!f && !is_false_capability(&found, code) && !is_unseen) {
         v.change = FAULT_ENDED;

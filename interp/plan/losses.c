@@ -159,14 +159,22 @@ bool line_is_permanent(const struct plan_line *l) {
     return l->destroys && step_no_return(l->step) && !l->is_lossless;
 }
 
-bool line_is_approved_early(const struct plan_line *l) {
+static bool is_first_change(const struct plan *p, const struct plan_line *l) {
+    for (const struct plan_line *before = p->lines; before < l; before++)
+        if (before->will != WILL_SKIP && before->will != WILL_ALREADY && (step_may_change(before->step) || before->late))
+            return false;
+    return true;
+}
+
+bool line_is_approved_early(const struct plan *p, const struct plan_line *l) {
     const struct step *st = l->step;
-    const bool has_own_question = st->approve || st->destroys || st->manual || (st->def && st->def->own);
+    const bool has_own_loss = st->destroys || (st->def && st->def->own);
+    const bool has_own_question = st->approve || st->manual || (has_own_loss && !(l->destroys && is_first_change(p, l)));
     return (l->is_shipped || !has_own_question) && l->wording && (l->will == WILL_RUN || l->will == WILL_MAYBE);
 }
 
-bool line_is_early_decision(const struct plan_line *l) {
+bool line_is_early_decision(const struct plan *p, const struct plan_line *l) {
     const struct step *st = l->step;
-    return line_is_approved_early(l) && l->will == WILL_RUN && st->kind == STEP_ASK && !st->prompt && st->has_effect &&
+    return line_is_approved_early(p, l) && l->will == WILL_RUN && st->kind == STEP_ASK && !st->prompt && st->has_effect &&
            !st->neffects;
 }

@@ -29,9 +29,9 @@ bool plan_has_loss(const struct plan *p);
 /* Whether the step loses data for ever, so that its approval needs the name of the site. */
 bool line_is_permanent(const struct plan_line *l);
 /* Whether an approval before the first step covers this line: the step needs no failure or change to run. A question that the
- * site has written stays at its place. */
-bool line_is_approved_early(const struct plan_line *l);
+ * site has written stays at its place, and so does that of its losses, apart from the first change. */
+bool line_is_approved_early(const struct plan *p, const struct plan_line *l);
 /* Whether the line is a shipped `manual` step that only asks for a decision, and will certainly ask. */
-bool line_is_early_decision(const struct plan_line *l);
+bool line_is_early_decision(const struct plan *p, const struct plan_line *l);
 
 #endif

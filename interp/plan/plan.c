@@ -31,6 +31,20 @@ const char *path_step(struct arena *a, const char *owner, const struct step *st)
     return *owner ? arena_printf(a, "%s.%s", owner, st->id) : st->id;
 }
 
+const char *path_use(struct arena *a, const char *path) {
+    if (!strchr(path, '['))
+        return path;
+    char *use = arena_strdup(a, path), *end = use;
+    for (bool is_in_item = false; *path; path++) { /* see usable_key */
+        is_in_item |= *path == '[';
+        if (!is_in_item)
+            *end++ = *path;
+        is_in_item &= *path != ']';
+    }
+    *end = 0;
+    return use;
+}
+
 /* The KEY of an item (see path_items), or NULL if the item has no key. */
 static const char *item_key(struct arena *a, const struct val *item) {
     static const char *const keys[] = {"node", "name", "id", "node_id"};

@@ -234,6 +234,8 @@ bool plan_has_unknown(const struct val *v);
 bool plan_is_unpredictable(const struct err *errs, const struct val *with);
 /* The path of a step instance below its owner: "OWNER.ID". */
 const char *path_step(struct arena *a, const char *owner, const struct step *st);
+/* Returns the path without its items: "table.build" for table[notes].build. It names one use of a step in the main runbook. */
+const char *path_use(struct arena *a, const char *path);
 /* The paths of the items of a list: "PATH[KEY]". KEY is the value of the item, or its field `node`, `name`, `id` or `node_id`. The path is "PATH[#N]" if the
  * item has no usable KEY. A KEY is not usable if it is too long, contains a secret or a character such as [ or #, or belongs to an earlier item.
  * N counts from 1. */

@@ -191,6 +191,7 @@ void begin(struct live *l) {
         end_item(l, OUT_REFUSED, NULL, st->kind == STEP_ASK ? person_refusal(l) : why, "approval");
         return;
     }
+    evidence_note_suspension(l);
     if (contract_skips(l) || secrets_hold_back(l, begin) || refresh_state(l) || change_holds_back_inside(l, begin_looked))
         return;
     if (!vars_record(l))

@@ -55,6 +55,7 @@ struct live {
     bool in_act;             /* the runner is carrying out the action. false for probe steps, because a run can end without their result */
     bool queued;             /* the item waits for a slot */
     bool looked;             /* the observed state is recent enough to begin the action, see refresh_state */
+    size_t suspensions;      /* those of the process before this look */
     uint64_t result_order;   /* the number of the first request in the last look at the attempt's result, or 0 */
     struct map *answers;     /* part → struct own_answer * (observe.c), or NULL */
     struct pending_event *tried; /* for `until`: the result of the try, while quorate observes the state */
@@ -142,6 +143,7 @@ struct exec {
     bool committing;         /* the journal is storing a batch */
     bool broken;             /* the journal has failed */
     bool has_break;          /* this process resumes the run, or has waited for a person */
+    size_t suspensions;      /* the last result of loop_suspensions */
     struct evidence *evidence; /* what must be checked again before the next change (evidence.c), or NULL */
     struct outdated outgrown; /* why a resumed run must not repeat its interrupted loss */
     bool finishing, spooled;

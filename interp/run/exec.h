@@ -12,6 +12,7 @@
 #include "plan/fixes.h"
 #include "run/events/run.h"
 #include "run/runner.h"
+#include "run/ask/decision.h"
 #include "store/store.h"
 
 /* A question to the operator. */
@@ -26,7 +27,7 @@ struct question {
     bool is_covered;      /* the operator has answered it with the approval of the plan */
     bool is_optional;     /* for an attestation: without it, the run begins, and asks again */
     bool changed;         /* for an approval: the values of the action have changed since the last request for approval */
-    bool differs;         /* for an approval: the step differs from the plan, so --yes does not answer */
+    enum grade grade;     /* for an approval */
     bool disk;            /* for an attestation: the question is whether old data on the disk of this member is still needed */
     bool allows_return;   /* for an attestation: see attest_allows_return */
     const char *again;    /* for an attestation: a second question, if quorate never tried to reach the machine; otherwise NULL */
@@ -77,6 +78,7 @@ struct resume {
 };
 
 struct exec_spec {
+    bool has_terminal;       /* a person can answer a question that is only worth asking there */
     struct loader *ld;
     struct loop *loop;
     struct store *store;

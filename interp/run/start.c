@@ -33,7 +33,8 @@ bool run_start(struct exec *x) {
     if (s->plan->limit)
         val_map_set(x->scratch, d, "limit", s->plan->limit);
     val_map_set(x->scratch, d, "named", contract_names(x->scratch, s->plan));
-    val_map_set(x->scratch, d, "steps", record_steps(x->scratch, rb));
+    val_map_set(x->scratch, d, "steps", old_steps(x->scratch, rb, event_data(x)));
+    val_map_set(x->scratch, d, "uses", record_uses(x->scratch, rb));
     if (s->feeds)
         val_map_set(x->scratch, d, "feeds", s->feeds);
     val_map_set(x->scratch, d, "inputs", s->plan->inputs);

@@ -3,11 +3,9 @@
 #include "lua/size.h"
 #include "runbook/reading.h"
 #include "runbook/vars.h"
-#include "value/file.h"
 
 #include <assert.h>
 #include <string.h>
-#include <unistd.h>
 
 /* An input is UNBOUND at first, and then BOUND or FAILED. An input that depends on a FAILED input also becomes FAILED, without another error. */
 enum bound { UNBOUND, BOUND, FAILED };
@@ -397,32 +395,4 @@ bool bind_from_state(const struct bind *b, const char *input) {
 const char *bind_origin(const struct bind *b, const char *input) {
     const struct bound_input *in = input_named(b, input);
     return in && in->origin ? in->origin : "default";
-}
-
-const char *typed_folder(void) {
-    static char folder[4096];
-    return *folder || getcwd(folder, sizeof folder) ? folder : "";
-}
-
-static bool uses_nodes(const struct runbook *rb) {
-    bool any = false;
-    for (struct step **st = rb->all; st < rb->all + rb->nall; st++)
-        any |= tmpl_at((*st)->context, "on") || tmpl_at((*st)->with, "on") || ((*st)->sub && uses_nodes((*st)->sub));
-    for (size_t i = 0; i < rb->nparts; i++)
-        any |= rb->parts[i].reading && tmpl_at(rb->parts[i].reading->step.context, "on");
-    return any;
-}
-
-const struct val *anchor_typed_paths(struct arena *a, const struct runbook *rb, const struct input *in, const struct val *v) {
-    const bool is_list = in->items && !strcmp(in->type, "list");
-    const struct val *typed;
-    if (strcmp(is_list ? in->items : in->type, "path") != 0 || !input_convert(a, in, NULL, v, v->mark, &typed, err_new(a)))
-        return v;
-    struct val *all = val_list_new(a);
-    for (size_t i = 0; i < (is_list ? val_len(typed) : 1); i++) {
-        const struct val *one = is_list ? val_at(typed, i) : typed;
-        const char *path = val_cstr(one) && *val_cstr(one) != '~' ? path_join(a, typed_folder(), val_cstr(one)) : NULL;
-        val_list_add(a, all, path && (!access(path, F_OK) || !uses_nodes(rb)) ? val_str(a, path) : one);
-    }
-    return input_convert(a, in, NULL, is_list ? all : val_at(all, 0), v->mark, &typed, err_new(a)) ? typed : v;
 }

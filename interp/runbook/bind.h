@@ -54,10 +54,5 @@ bool bind_var_from_state(const struct bind *b, const char *name);
 bool bind_from_state(const struct bind *b, const char *input);
 /* The origin of an input's value, as screens show it: "given", "default" or "unknown". */
 const char *bind_origin(const struct bind *b, const char *input);
-/* Returns the working directory at the first call, so call this before a chdir. */
-const char *typed_folder(void);
-/* Makes a typed path absolute, so that all steps and readings use the same file. It stays relative if it may be meant for a node
- * (rb uses nodes, and the file is not here), or if the input accepts only this form. */
-const struct val *anchor_typed_paths(struct arena *a, const struct runbook *rb, const struct input *in, const struct val *v);
 
 #endif

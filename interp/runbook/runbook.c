@@ -326,6 +326,7 @@ static bool load(struct loading ld, struct mark at, const struct runbook **ret) 
     }
     ld.rb = arena_new_of(l->arena, struct runbook);
     ld.rb->src = src;
+    ld.rb->is_shipped = files_has_embedded(l->files, src);
     sha256_hex(src->text, src->len, ld.rb->digest);
     if (types_fit(&ld, doc))
         read_whole(&ld, doc, at);

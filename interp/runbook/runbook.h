@@ -182,6 +182,7 @@ struct runbook {
     const struct val *doc;    /* the whole file as a value */
     const struct val *source; /* the document that the runbook implements: {document, section, url}; or NULL */
     const char *lock;         /* the name of the journal's lock that a run takes instead of the site's lock, or NULL */
+    bool is_shipped;
     bool routine;             /* for backups and similar work: `diagnose` does not suggest the runbook as a repair */
     bool helper;              /* a part of other runbooks: it is not listed, and its branches count for these runbooks */
     struct input *inputs;

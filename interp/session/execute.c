@@ -2,6 +2,7 @@
 #include "run/step_name.h"
 #include "session/advice/remaining.h"
 #include "session/advice/vet.h"
+#include "runbook/typed_paths.h"
 #include "session/checks/machines.h"
 #include "session/drilled.h"
 #include "session/git/step_files.h"
@@ -61,6 +62,10 @@ static const struct val *about(struct app *c, const struct execution *e, const s
     const struct val *machines = c->world ? NULL : machines_find(c);
     if (val_len(machines))
         val_map_set(c->arena, m, "machines", machines);
+    if (!c->world)
+        val_map_set(c->arena, m, "targets", targets_find(c));
+    if (val_len(typed_paths_add(NULL)))
+        val_map_set(c->arena, m, "typed_paths", typed_paths_add(NULL));
     const char *place = c->world ? NULL : run_folder_place(c);
     if (place)
         val_map_set_text(c->arena, m, "place", place);
@@ -238,6 +243,7 @@ int execute(struct app *c, struct execution *e) {
     struct run_vetting vetting = {.app = c, .execution = e};
     const struct exec_spec spec = {.ld = &c->loader, .loop = c->loop, .store = e->store, .runner = c->runner, .asker = e->asker, .screens = screens,
                                    .run_id = e->run_id, .plan = e->plan, .approved = c->approved, .state = e->state,
+                                   .has_terminal = operator_decides(c, GRADE_RISK) == DECISION_ASK,
                                    .feeds = e->resume || !c->runner->real ? NULL : plan_record(c, e->plan, NULL).feeds,
                                    .site = c->site_val, .run = c->run_val, .about = described,
                                    .parallel = parallel, .limits = limits, .accepted = accepted, .answers = answers,

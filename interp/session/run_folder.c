@@ -1,6 +1,7 @@
 #include "session/run_folder.h"
 
 #include "run/step_name.h"
+#include "runbook/typed_paths.h"
 #include "ui/terminal/out.h"
 #include "value/file.h"
 

@@ -23,6 +23,13 @@ bool step_may_change(const struct step *st) {
            strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0;
 }
 
+bool step_tests_again(const struct step *st, const struct val *with) {
+    const struct step *whole = st->parent && st->parent->wrapped == st ? st->parent : st;
+    const char *method = step_is_request(st) ? val_get_str(with, "method", "GET") : "GET";
+    return st->until && !st->destroys && !st->nundo && !whole->nundo && !st->has_effect && !whole->change && !st->approve &&
+           !whole->approve && val_get_bool(whole->doc, "repeatable", true) && (!strcmp(method, "GET") || !strcmp(method, "HEAD"));
+}
+
 const struct tmpl *step_inputs(const struct step *st) {
     return st->kind == STEP_COMMAND ? st->argv : st->with;
 }

@@ -14,6 +14,8 @@ bool step_is_act(const struct step *st);
 bool step_is_fail(const struct step *st);
 /* Whether the step itself can change something. Waits, pauses and requests that only read cannot. */
 bool step_may_change(const struct step *st);
+/* Whether the step has an `until` whose command or request runs again after a break. with: its inputs, or NULL. */
+bool step_tests_again(const struct step *st, const struct val *with);
 /* The template of `command` or `with`, or NULL. */
 const struct tmpl *step_inputs(const struct step *st);
 /* The membership that the action changes, or NULL. Actions with the same membership never run at the same time. */

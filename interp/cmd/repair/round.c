@@ -78,9 +78,10 @@ static const char *find_answer(struct round *o, const struct question *q) {
         return d->is_discard ? "--discard" : "--attest";
     if (o->task->outdated.why && !strcmp(q->path, "lock.minority"))
         return "repair, which only ends the run";
-    const bool is_approval = !q->attest && !q->discard && !q->fact && !q->differs;
+    const bool is_approval = !q->attest && !q->discard && !q->fact;
     const bool is_harmless = val_get_bool(o->harmless, q->path, !strcmp(q->path, "plan.changed"));
-    return is_approval && is_harmless && o->repair->app->opt.yes && !o->task->is_foreign ? "repair --yes" : NULL;
+    const bool has_yes = o->repair->app->opt.yes && !o->task->is_foreign;
+    return is_approval && decide(is_harmless ? q->grade : GRADE_RISK, false, has_yes) == DECISION_CONTINUE ? "repair --yes" : NULL;
 }
 
 static void ask(struct asker *asker, const struct question *q, answer_fn *done, void *ud) {
@@ -88,7 +89,10 @@ static void ask(struct asker *asker, const struct question *q, answer_fn *done, 
     struct app *c = &own->round->app;
     struct reply *k = arena_new_of(c->arena, struct reply);
     *k = (struct reply){own->round, *q, find_answer(own->round, q), done, ud};
-    k->q.fact |= own->round->has_plan_approval && !strcmp(q->path, "plan.changed");
+    if (own->round->has_plan_approval && !strcmp(q->path, "plan.changed")) {
+        k->q.grade = GRADE_RISK;
+        k->q.changed = true;
+    }
     if (k->how)
         loop_timer(c->loop, 0, reply_yes, k);
     else
@@ -187,7 +191,8 @@ static void show_plan(struct app *c, const struct prepared *p) {
 }
 
 static bool is_approved(const struct app *c, const struct plan *p) {
-    return c->opt.yes || (round_of(c)->repair->app->opt.yes && !plan_has_loss(p) && !round_of(c)->task->has_cheaper);
+    const enum grade grade = plan_has_loss(p) || round_of(c)->task->has_cheaper ? GRADE_RISK : GRADE_APPROVAL;
+    return c->opt.yes || decide(grade, false, round_of(c)->repair->app->opt.yes) == DECISION_CONTINUE;
 }
 
 /* Without a terminal, names all missing decisions in one command. Returns whether one is missing. */

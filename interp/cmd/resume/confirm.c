@@ -7,6 +7,7 @@
 #include "run/resume/rest.h"
 #include "run/resume/undo_plan.h"
 #include "runbook/load.h"
+#include "runbook/reading.h"
 #include "session/checks/machines.h"
 #include "session/checks/preflight.h"
 #include "session/git/compare_sources.h"
@@ -27,8 +28,6 @@
 #include <string.h>
 #include <unistd.h>
 
-enum need { NEEDS_NOTHING, NEEDS_YES, NEEDS_PERSON }; /* NEEDS_PERSON: or the ID */
-
 struct review {
     struct app *app;
     struct taken *taken;
@@ -37,9 +36,10 @@ struct review {
     struct record now;
     struct val *sentences; /* about the differences */
     struct val *facts;     /* for the ID, besides the record */
-    struct map *edited;    /* the keys of the steps that an edit has changed */
-    bool has_edit, has_edited_check, is_elsewhere;
-    enum need need;
+    struct val *accepted;  /* fields for `approved` in the journal, so that the next resume does not ask again */
+    struct map *changed;   /* the uses whose new lines the answer covers */
+    bool has_edit, is_elsewhere;
+    enum grade grade;
 };
 
 /* The path of an item can have an @ in its brackets. */
@@ -56,13 +56,13 @@ bool resume_is_question(const char *word) {
 }
 
 /* word: a value of --approve that answers for this difference alone, or NULL. */
-static void note(struct review *v, enum need need, const char *word, const char *sentence) {
+static void note(struct review *v, enum grade grade, const char *word, const char *sentence) {
     struct arena *a = v->app->arena;
     val_list_add(a, v->sentences, val_str(a, sentence));
-    if (need && word && words_has(&v->app->opt.approve, word))
+    if (grade != GRADE_SAME && word && words_has(&v->app->opt.approve, word))
         val_map_set_text(a, v->taken->approvals, sentence, "--approve");
-    else if (need > v->need)
-        v->need = need;
+    else if (grade > v->grade)
+        v->grade = grade;
 }
 
 /* ---- the differences ---- */
@@ -77,7 +77,7 @@ static void compare_machines(struct review *v) {
     if (val_len(then) && machines_compare(then, machines_find(c), &b)) {
         val_list_add(c->arena, v->facts, val_str(c->arena, b.data));
         for (char *rest = b.data, *line; (line = strsep(&rest, "\n")) && *line;)
-            note(v, NEEDS_PERSON, "resume.machines", arena_printf(c->arena, "another machine: %s", line + strspn(line, " ")));
+            note(v, GRADE_RISK, "resume.machines", arena_printf(c->arena, "another machine: %s", line + strspn(line, " ")));
     }
     buf_done(&b);
 }
@@ -88,9 +88,54 @@ static void compare_place(struct review *v) {
     /* Earlier releases did not record the place in the checkout, so a colleague's scripts rely on the present folder. */
     const bool is_early = strverscmp(val_get_str(val_get(t->first, "about"), "version", ""), "0.5.0") < 0;
     if (!t->folder && run_folder_matters(v->app, t->rb))
-        note(v, is_early ? NEEDS_NOTHING : NEEDS_PERSON, "resume.folder",
+        note(v, is_early ? GRADE_SAME : GRADE_RISK, "resume.folder",
              arena_printf(a, "the run began in the folder %s, which this machine does not have. Relative paths can lead to other "
                              "files", val_get_str(t->first, "folder", "?")));
+}
+
+/* Returns the last value of this field in what a resume has approved, or else `first`. */
+static const struct val *find_accepted(const struct taken *t, const char *key, const struct val *first) {
+    for (size_t i = t->n; i-- > 0;)
+        if (t->events[i]->type == EV_RESUMED && val_get(val_get(t->events[i]->data, "approved"), key))
+            return val_get(val_get(t->events[i]->data, "approved"), key);
+    return first;
+}
+
+static bool is_local_command(const struct step *st, const struct val *with) {
+    if (st->kind != STEP_COMMAND || with)
+        return st->kind == STEP_COMMAND && !command_node(with);
+    while (st && !val_get(st->doc, "on"))
+        st = st->parent;
+    return !st;
+}
+
+static bool has_local_step(const struct plan *p) {
+    for (const struct plan_line *l = p->lines; l && l < p->lines + p->nlines; l++) {
+        const struct runbook *rb = l->step->in;
+        for (size_t i = 0; (l == p->lines || l[-1].step->in != rb) && i < rb->nparts; i++)
+            if (rb->parts[i].reading && is_local_command(&rb->parts[i].reading->step, NULL))
+                return true;
+        const bool is_hook = l->step->def && l->step->def->own;
+        if (l->will != WILL_SKIP && l->will != WILL_ALREADY && (is_local_command(l->step, l->with) || is_hook))
+            return true;
+    }
+    return false;
+}
+
+static void compare_targets(struct review *v) {
+    struct arena *a = v->app->arena;
+    const struct val *then = find_accepted(v->taken, "targets", val_get(val_get(v->taken->first, "about"), "targets"));
+    if (!val_is(then, VAL_MAP) || v->app->world || !has_local_step(v->plan))
+        return;
+    const struct val *now = targets_find(v->app), *both = val_map_overlay(a, then, now);
+    for (const struct val_pair *p = both->map.pairs; p && p < both->map.pairs + val_len(both); p++) {
+        if (is_same_digest(val_get(then, p->key), val_get(now, p->key)))
+            continue;
+        const char *how = val_get(now, p->key) ? "has another value than" : "is not set, unlike";
+        note(v, GRADE_RISK, NULL, arena_printf(a, "another target: %s %s before the break, so local commands can act elsewhere",
+                                               p->key, val_get(then, p->key) ? how : "is set, unlike"));
+        val_map_set(a, v->accepted, "targets", now);
+    }
 }
 
 static void note_misfit(struct review *v) {
@@ -98,44 +143,57 @@ static void note_misfit(struct review *v) {
     const struct taken *t = v->taken;
     if (!t->misfit)
         return;
-    const char *sentence = arena_printf(a, "the run continues with the text of %s in its journal, and without any later edit, "
-                                           "because %s", t->rb->name, t->misfit);
-    bool is_approved = false;
-    for (size_t i = 0; i < t->n; i++)
-        is_approved |= t->events[i]->type == EV_RESUMED && val_get(val_get(t->events[i]->data, "approvals"), sentence);
-    note(v, is_approved ? NEEDS_NOTHING : NEEDS_PERSON, NULL, sentence);
+    const struct val *ignored = record_digest(a, t->unused ? record_uses(a, t->unused) : NULL);
+    const bool is_approved = is_same_digest(find_accepted(t, "ignored", NULL), ignored);
+    note(v, is_approved ? GRADE_SAME : GRADE_RISK, NULL,
+         arena_printf(a, "the run continues with the text of %s in its journal, and without any later edit, because %s",
+                      t->rb->name, t->misfit));
+    val_map_set(a, v->accepted, "ignored", ignored);
 }
 
-/* The approval of a saved plan or of a repair covers only its commands. Any other run needs no approval for a command without a
- * loss. A rollback also needs the values of its run. */
-static enum need judge(const struct review *v, const struct difference *d, bool is_rollback) {
-    const struct val *first = v->taken->first;
-    const bool is_reviewed = val_get(first, "plan") || val_get(val_get(first, "about"), "repair") || v->app->round;
-    return d->is_edit && (d->is_loss || d->machine || is_reviewed || (is_rollback && d->then)) ? NEEDS_PERSON : NEEDS_NOTHING;
+/* Each step compares itself with the plan when it begins. The answer is due now if the difference is certain. In a shipped
+ * runbook and for the data of a member, only the step can tell the run's own work from a new loss. */
+static enum grade grade_state(const struct review *v, const struct difference *d) {
+    for (const struct plan_line *l = v->plan->lines; l < v->plan->lines + v->plan->nlines; l++)
+        if (!strcmp(l->path, d->path) && !l->is_shipped && l->will == WILL_RUN && d->kind != DIFFERS_LOSERS &&
+            entry_is_sure(val_get(v->now.lines, d->path)) && !plan_has_unknown(l->with))
+            return GRADE_RISK;
+    return GRADE_SAME;
+}
+
+/* A removed step counts if the rollback has another step of its list. */
+static bool concerns_rollback(const struct review *v, const struct difference *d) {
+    const char *dot = d->is_edit && d->kind != DIFFERS_HEAD && !d->is_feed ? strrchr(d->path, '.') : NULL;
+    bool has_sibling = false;
+    for (size_t i = 0; dot && i < val_len(v->scope); i++)
+        has_sibling |= !strncmp(v->scope->map.pairs[i].key, d->path, (size_t)(dot - d->path) + 1);
+    return d->step || d->kind == DIFFERS_FILE || has_sibling;
 }
 
 static void compare_records(struct review *v, bool is_rollback) {
     struct app *c = v->app;
     struct arena *a = c->arena;
-    const struct run *r = v->taken->run;
-    char digest[33];
-    v->now = plan_record(c, v->plan, r);
-    val_digest(v->now.steps, digest);
-    const struct differences all = record_compare(a, &(struct comparison_spec){r->approved, v->now, NULL, r->rb, v->scope});
+    const struct taken *t = v->taken;
+    const bool is_reviewed = val_get(t->first, "plan") || val_get(val_get(t->first, "about"), "repair") || c->round;
+    const char *digest = val_cstr(record_digest(a, old_steps(a, t->rb, val_map_new(a))));
+    v->now = plan_record(c, v->plan, t->run);
+    const struct comparison_spec spec = {t->run->approved, v->now, NULL, t->rb, v->scope, resume_own_runbook(c, t)};
+    const struct differences all = record_compare(a, &spec);
     for (const struct difference *d = all.items; d && d < all.items + all.n; d++) {
-        const bool is_of_vars = !d->path && !strcmp(d->name, arena_printf(a, "%s vars", r->rb->name));
+        const bool is_of_vars = d->kind == DIFFERS_HEAD && !*d->path && !strcmp(d->name, "vars");
         if (is_of_vars)
             out_adds(stderr, "quorate: the runbook's 'vars' keep their old values. To change a value, make a new plan\n");
-        if (is_of_vars || (is_rollback && !d->step))
+        if (is_of_vars || (is_rollback && !concerns_rollback(v, d)))
             continue;
-        if (d->step)
-            map_put(v->edited, step_key(a, d->step), v);
+        const enum grade grade = d->is_edit ? grade_edit(d, is_reviewed, is_rollback) : grade_state(v, d);
+        if (grade != GRADE_SAME)
+            map_put(v->changed, path_use(a, d->path), v);
         v->has_edit |= d->is_edit;
-        v->has_edited_check |= d->step && d->step->until;
         const char *text = d->kind == DIFFERS_NEW ? arena_printf(a, "'%s' is new", d->path) : difference_text(a, d);
         text = d->machine ? arena_printf(a, "%s. It now acts on %s", text, d->machine) : text;
-        note(v, judge(v, d, is_rollback), d->then ? NULL : arena_printf(a, "resume.edits-%.8s", digest),
-             d->is_loss && d->is_edit ? arena_printf(a, "%s. It can destroy data", text) : text);
+        const char *released = d->is_feed ? NULL : arena_printf(a, "resume.edits-%.8s", digest);
+        note(v, grade, d->is_edit ? released : d->path, d->is_loss && d->is_edit ? arena_printf(a, "%s. It can destroy data", text)
+                                                                                 : text);
     }
 }
 
@@ -165,7 +223,7 @@ static void find_restarts(struct review *v) {
         struct val *finished = val_map_new(c->arena);
         const bool has_loss = list_finished(c->arena, r, run_item(r, path), finished);
         if (val_len(finished))
-            note(v, has_loss ? NEEDS_PERSON : NEEDS_YES, path,
+            note(v, has_loss ? GRADE_RISK : GRADE_APPROVAL, path,
                  arena_printf(c->arena, "the rescue of '%s' has ended with 'fail', so --retry begins this group again. These "
                                         "finished steps run again: %s", path, names_text(c->arena, finished)));
     }
@@ -222,7 +280,8 @@ static const char *find_id(const struct review *v) {
     for (size_t i = 0; i < val_len(v->now.lines); i++)
         if (val_get(v->now.lines->map.pairs[i].val, "destroys"))
             val_map_set(a, losses, v->now.lines->map.pairs[i].key, v->now.lines->map.pairs[i].val);
-    return record_approval(a, v->taken->rb->name, (struct record){losses, v->now.steps, v->now.feeds}, v->facts, NULL);
+    return record_approval(a, v->taken->rb->name, (struct record){losses, v->now.uses, v->now.feeds},
+                           val_map_with(a, v->accepted, "facts", v->facts), NULL);
 }
 
 /* Returns the typed command again. id: replaces the outdated IDs; or NULL. */
@@ -249,20 +308,22 @@ static const char *command_with(const struct review *v, const char *id) {
 static const struct val *make_approved(const struct review *v, bool has_read) {
     struct arena *a = v->app->arena;
     const struct record then = v->taken->run->approved;
-    struct val *all = val_map_new(a), *steps = val_map_new(a), *feeds = val_map_new(a), *lines = val_map_new(a);
-    for (const struct val_pair *p = v->now.steps->map.pairs; p && p < v->now.steps->map.pairs + val_len(v->now.steps); p++) {
-        const bool is_covered = strchr(p->key, ' ') || val_get(v->scope, p->key);
-        if (is_covered || val_get(then.steps, p->key))
-            val_map_set(a, steps, p->key, is_covered ? p->val : val_get(then.steps, p->key));
+    struct val *all = val_map_set_all(a, val_map_new(a), v->accepted);
+    struct val *uses = val_map_new(a), *feeds = val_map_new(a), *lines = val_map_new(a);
+    for (const struct val_pair *p = v->now.uses->map.pairs; p < v->now.uses->map.pairs + val_len(v->now.uses); p++) {
+        const bool is_covered = !*p->key || val_get(v->scope, p->key);
+        if (is_covered || val_get(then.uses, p->key))
+            val_map_set(a, uses, p->key, is_covered ? p->val : val_get(then.uses, p->key));
         if (is_covered && val_get(v->now.feeds, p->key))
             val_map_set(a, feeds, p->key, val_get(v->now.feeds, p->key));
     }
     for (const struct val_pair *p = v->now.lines->map.pairs; p && p < v->now.lines->map.pairs + val_len(v->now.lines); p++) {
-        const bool is_edited = map_get(v->edited, val_get_str(p->val, "step", ""));
-        if (entry_may_run(p->val) && (is_edited || (has_read && (v->app->approved || val_get(p->val, "destroys")))))
+        const bool is_changed = map_get(v->changed, path_use(a, p->key));
+        if (entry_may_run(p->val) && (is_changed || (has_read && (v->app->approved || val_get(p->val, "destroys")))))
             val_map_set(a, lines, p->key, p->val);
     }
-    val_map_set(a, all, "steps", steps);
+    val_map_set(a, all, "steps", old_steps(a, v->taken->rb, val_map_new(a)));
+    val_map_set(a, all, "uses", uses);
     val_map_set(a, all, "feeds", feeds);
     val_map_set(a, all, "planned", lines);
     if (v->app->approved || (has_read && v->has_edit))
@@ -274,11 +335,11 @@ static const struct val *make_approved(const struct review *v, bool has_read) {
 static int ask(struct review *v, struct asker *asker, bool is_whole) {
     struct app *c = v->app;
     const char *id = find_id(v), *how = words_has(&c->opt.approve, id) ? "--approve" : NULL;
-    const struct question q = {.path = id, .differs = v->need == NEEDS_PERSON,
+    const struct question q = {.path = id, .grade = v->grade == GRADE_SAME ? GRADE_APPROVAL : v->grade,
                                .text = val_len(v->sentences) ? "Carry out this plan, with these differences?"
                                                              : "Carry out this plan?"};
-    if (!how && (is_whole || v->need)) {
-        const bool has_person = isatty(STDIN_FILENO) && !c->drill && (q.differs || !c->opt.yes);
+    if (!how && (is_whole || v->grade != GRADE_SAME)) {
+        const bool has_person = operator_decides(c, q.grade) == DECISION_ASK;
         const struct lock_waiting *w = !has_person ? lock_ask(c, asker, &q)
                                        : is_whole  ? plan_approve(c, v->plan, asker, q) : question_put(c, asker, &q);
         if (c->interrupted)
@@ -294,17 +355,18 @@ static int ask(struct review *v, struct asker *asker, bool is_whole) {
     for (size_t i = 0; how && i < val_len(v->sentences); i++)
         val_map_set_text(c->arena, v->taken->approvals, val_cstr(val_at(v->sentences, i)), how);
     const bool has_read = how && (!strcmp(how, "terminal") || !strcmp(how, "--approve"));
-    if (v->taken->run->approved.steps && (has_read || v->has_edit))
+    if (v->taken->run->approved.uses && (has_read || v->has_edit))
         v->taken->approved = make_approved(v, has_read);
     return EXIT_DONE;
 }
 
 static struct review review_begin(struct app *c, struct taken *t, const struct plan *plan, const struct val *scope) {
     struct review v = {c, t, plan, scope, .sentences = val_list_new(c->arena), .facts = val_list_new(c->arena),
-                       .edited = map_new(c->arena)};
+                       .accepted = val_map_new(c->arena), .changed = map_new(c->arena), .grade = GRADE_SAME};
     val_list_add(c->arena, v.facts, val_printf(c->arena, "%s %zu %d %d %d", t->id, t->n, t->undo, c->opt.retry, !t->misfit));
     compare_machines(&v);
     compare_place(&v);
+    compare_targets(&v);
     v.is_elsewhere = val_len(v.sentences) > 0;
     note_misfit(&v);
     return v;
@@ -312,17 +374,19 @@ static struct review review_begin(struct app *c, struct taken *t, const struct p
 
 /* Whether a person must approve the rest of a run even if it is the same. */
 static bool is_asked_first(const struct app *c) {
-    return !(c->round && c->round->has_yes) && !c->opt.yes && !c->drill && isatty(STDIN_FILENO);
+    return !(c->round && c->round->has_yes) && operator_decides(c, GRADE_SAME) == DECISION_ASK;
 }
 
 int resume_confirm_rollback(struct app *c, struct taken *t, const struct rollback *r, struct asker *asker) {
     struct val *scope = val_map_new(c->arena);
     for (size_t i = 0; i < r->plan->nlines; i++)
-        scope_add(c->arena, r->plan->lines[i].step, scope);
+        scope_add(c->arena, r->plan->lines[i].step, path_use(c->arena, r->plan->lines[i].path), scope);
     struct review v = review_begin(c, t, r->plan, scope);
     compare_records(&v, true);
-    if (!t->undo && (v.has_edit || is_asked_first(c))) /* `undo` has its own question */
-        v.need = NEEDS_PERSON;
+    if (t->undo && v.grade == GRADE_APPROVAL) /* the question of `undo` itself follows */
+        v.grade = GRADE_SAME;
+    else if (!t->undo && v.grade == GRADE_SAME && is_asked_first(c))
+        v.grade = GRADE_APPROVAL;
     print(&v, NULL, NULL);
     return c->opt.dry_run ? EXIT_DONE : ask(&v, asker, false);
 }
@@ -356,7 +420,7 @@ int resume_agreed(struct app *c, struct taken *t, const struct execution *e) {
     struct rest rest;
     if (t->run->undoing)
         return continue_rollback(c, t, &spec, e->asker);
-    if (!rest_plan(c->arena, t->id, &spec, t->p.plan, resume_options(c, t), NULL, &rest, c->err))
+    if (!rest_plan(c->arena, t->id, &spec, t->p.plan, resume_options(c, t), &rest, c->err))
         return REPORTS_ERROR;
     const bool only_ends = outdated && !val_len(run_cleanup_left(c->arena, t->run, false));
     if (only_ends && !c->opt.dry_run)
@@ -367,10 +431,6 @@ int resume_agreed(struct app *c, struct taken *t, const struct execution *e) {
                                                       "because %s.", outdated));
     struct review v = review_begin(c, t, rest.plan, rest.scope);
     compare_records(&v, false);
-    /* The command of an earlier `until` is only approved for the same machines and files. */
-    if (rest.needs_runner && !c->opt.dry_run && !outdated && !v.is_elsewhere && !v.has_edited_check &&
-        !rest_plan(c->arena, t->id, &spec, t->p.plan, resume_options(c, t), c->runner, &rest, c->err))
-        return REPORTS_ERROR;
     if (c->loader.here && !outdated && !v.is_elsewhere)
         v.plan = preflight_notes(c->arena, c->runner, v.plan);
     if (c->interrupted)
@@ -380,7 +440,8 @@ int resume_agreed(struct app *c, struct taken *t, const struct execution *e) {
     if (c->opt.dry_run && prints_json(c))
         print_json(&v, &rest);
     else
-        print(&v, &rest, c->opt.dry_run ? command_with(&v, v.need ? find_id(&v) : NULL) : NULL);
-    const bool must_ask = is_asked_first(c) && (c->round || v.has_edit || plan_needs_approval(c, rest.plan));
-    return c->opt.dry_run ? EXIT_DONE : ask(&v, e->asker, must_ask || (v.need == NEEDS_PERSON && isatty(STDIN_FILENO)));
+        print(&v, &rest, c->opt.dry_run ? command_with(&v, v.grade != GRADE_SAME ? find_id(&v) : NULL) : NULL);
+    const bool is_whole = v.grade != GRADE_SAME ? operator_decides(c, v.grade) == DECISION_ASK
+                                                : is_asked_first(c) && (c->round || plan_needs_approval(c, rest.plan));
+    return c->opt.dry_run ? EXIT_DONE : ask(&v, e->asker, is_whole);
 }

@@ -36,7 +36,7 @@ static const char *try_runbook(struct app *c, struct taken *t, const struct runb
 static bool fits_with_shipped(struct app *c, struct taken *t, const char *word, bool needs_same) {
     const struct runbook *rb;
     return runbook_load(&c->loader, word, mark_none(), &rb, err_new(c->arena)) && !try_runbook(c, t, rb) &&
-           !(needs_same && edits_exist(c->arena, t->run->steps, rb, c->files));
+           !(needs_same && edits_exist(c->arena, t->run, c->files));
 }
 
 /* Sorts files by the version in their path, the newest first. */
@@ -122,7 +122,7 @@ bool resume_load(struct app *c, struct taken *t) {
         return true;
     t->unused = is_loaded ? rb : NULL;
     rb = resume_own_runbook(c, t);
-    if (rb && !try_runbook(c, t, rb) && !edits_exist(c->arena, t->run->steps, rb, NULL)) {
+    if (rb && !try_runbook(c, t, rb) && !edits_exist(c->arena, t->run, NULL)) {
         c->loader.kept = t->kept;
         t->misfit = misfit;
         return true;
@@ -149,8 +149,8 @@ static const struct val *find_used_feeds(struct arena *a, const struct run *r) {
     struct val *used = val_map_new(a);
     for (struct map_iter i = map_iter(r->fans); map_next(&i);) {
         const struct fan *f = i.value;
-        if (f->ended[OUT_OK] && val_get(r->approved.feeds, step_key(a, f->step)))
-            val_map_set(a, used, step_key(a, f->step), val_get(r->approved.feeds, step_key(a, f->step)));
+        if (f->ended[OUT_OK] && val_get(r->approved.feeds, path_use(a, f->path)))
+            val_map_set(a, used, path_use(a, f->path), val_get(r->approved.feeds, path_use(a, f->path)));
     }
     return used;
 }
@@ -165,7 +165,8 @@ void resume_keep_site_values(struct app *c, const struct taken *t) {
     for (const struct val_pair *p = values->map.pairs; p && p < values->map.pairs + val_len(values); p++) {
         const struct val *site = set_at(a, c->site_val, p->key + strlen("site."), p->val);
         const bool is_kept = !strncmp(p->key, "site.settings.", 14) || (is_rollback && !strncmp(p->key, "site.groups.", 12));
-        if (!is_kept || map_get(conflicts, p->key) || val_is_null(p->val) || is_masked(p->val) || val_equal(site, c->site_val))
+        const bool is_known = feed_is_shown(p->val) && !val_is_null(p->val) && !is_masked(p->val);
+        if (!is_kept || !is_known || map_get(conflicts, p->key) || val_equal(site, c->site_val))
             continue;
         c->site_val = site;
         out_printf(stderr, "quorate: %s has changed, but this run keeps the value that its steps have used: %s%s\n", p->key,

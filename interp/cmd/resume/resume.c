@@ -1,6 +1,7 @@
 #include "cmd/resume/resume.h"
 
 #include "run/fault_watch.h"
+#include "runbook/typed_paths.h"
 #include "session/drilled.h"
 #include "session/git/git.h"
 #include "session/locks/lock.h"
@@ -106,6 +107,8 @@ static bool read_run(struct app *c, struct store *s, struct taken *t) {
         return false;
     }
     t->first = t->events[0]->data;
+    for (size_t i = 0; i < t->n; i++)
+        typed_paths_add(val_get(val_get(t->events[i]->data, "about"), "typed_paths"));
     t->folder = run_folder_find(c, t->first);
     limit_set(c, val_get(t->first, "limit"));
     c->loader.cluster = val_get_str(t->first, "cluster", NULL);

@@ -8,6 +8,7 @@
 enum { mark_byte = 036, max_line = 400, turn_ms = 20 /* between two calls of sudo_answer */ };
 enum { verdict_ms = 30 * 1000 }; /* how long a dropped session waits for sudo's verdict on its password */
 enum { idle_ms = 10 * 1000, max_idle = 32, max_functions = 32 }; /* limits of shared shells */
+enum { leaving_look_ms = 10, max_leaving_looks = 300 };
 
 struct stream {
     bool is_ready;   /* SHELL_READY has arrived. The text before it comes from the login shell or from sudo */
@@ -35,6 +36,8 @@ struct shell_session {
     bool has_sent_early; /* the request has gone out with the command for ssh */
     bool is_dropped;    /* see session_drop */
     bool is_idle;       /* a shared shell without a request */
+    bool is_leaving;    /* an idle shell that was told to end */
+    int leaving_looks;  /* how often this session has found such a shell */
     const char *functions[max_functions]; /* the bodies of the requests that a shared shell knows */
     size_t nfunctions;                    /* 0: the shell is not shared */
     struct sudo_try sudo;
@@ -126,9 +129,12 @@ static void become_idle(void *ud) {
     struct shell_session *n = ud;
     const struct session_spec spec = n->spec;
     size_t count = 0;
-    for (const struct shell_session *other = n->shells->sessions; other; other = other->next)
+    bool is_in_way = false;
+    for (const struct shell_session *other = n->shells->sessions; other; other = other->next) {
         count += other->is_idle;
-    if (spec.may_share && n->request && n->nfunctions < max_functions && count < max_idle) {
+        is_in_way |= spec.become && other->spec.is_of_site && other->spec.way == spec.way;
+    }
+    if (spec.may_share && !is_in_way && n->request && n->nfunctions < max_functions && count < max_idle) {
         n->is_idle = true;
         forget_answer(n);
         ssh_set_use(n->request, SSH_IDLE);
@@ -141,7 +147,7 @@ static void become_idle(void *ud) {
 
 static struct shell_session *find_idle(struct shells *s, const struct session_spec *spec) {
     for (struct shell_session *n = s->sessions; n; n = n->next)
-        if (n->is_idle && n->spec.way == spec->way &&
+        if (n->is_idle && !n->is_leaving && n->spec.way == spec->way &&
             !strcmp(n->spec.become ? n->spec.become : "", spec->become ? spec->become : ""))
             return n;
     return NULL;
@@ -418,6 +424,23 @@ static void open_shell(struct shell_session *n) {
     n->request = ssh_start(spec->way->host, &request);
 }
 
+/* Ends the idle shells of other users on the machine, and waits until they are gone. */
+static void open_alone(void *ud) {
+    struct shell_session *n = ud;
+    bool has_other = false;
+    for (struct shell_session *other = n->shells->sessions; other; other = other->next) {
+        if (!other->is_idle || !other->spec.become || other->spec.way != n->spec.way)
+            continue;
+        if (!other->is_leaving)
+            process_send(other->process, "exit\n", strlen("exit\n"), true);
+        other->is_leaving = has_other = true;
+    }
+    if (has_other && n->leaving_looks++ < max_leaving_looks)
+        call_later(n, leaving_look_ms, open_alone);
+    else
+        open_shell(n);
+}
+
 static struct shell_session *session_new(struct shells *s) {
     struct arena *a = arena_new();
     struct shell_session *n = arena_new_of(a, struct shell_session);
@@ -442,7 +465,10 @@ struct shell_session *session_start(struct shells *s, const struct session_spec 
     n->spec.become = spec->become ? arena_strdup(a, spec->become) : NULL;
     n->spec.in_path = spec->in_path ? arena_strdup(a, spec->in_path) : NULL;
     if (!idle) {
-        open_shell(n);
+        if (spec->is_of_site)
+            open_alone(n);
+        else
+            open_shell(n);
         return n;
     }
     n->is_idle = false;

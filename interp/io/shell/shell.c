@@ -208,6 +208,7 @@ static void start_session(struct shell_job *j) {
     spec.has_secrets = j->spec.become && sends_secrets(j);
     spec.may_share = j->spec.is_tidy && !j->spec.keeper && !spec.in_path;
     spec.may_send_early = may_send_early(j);
+    spec.is_of_site = j->spec.is_of_site;
     j->phase = PHASE_STARTING;
     j->session = session_start(j->shells, &spec);
     arena_free(a);

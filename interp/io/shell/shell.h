@@ -59,6 +59,7 @@ struct shell_spec {
     bool is_look;                /* the command is a repeated look, so it fails at once while ssh_host_watch has a failure */
     /* The command is quorate's own, and leaves no process behind. Without `keeper`, it can then use a shared shell */
     bool is_tidy;
+    bool is_of_site;             /* a step of the site's own. It must find no idle shell of another user, as for usermod(8) */
     struct receipt_keeper *keeper; /* for a changing command, otherwise NULL. Must live as long as the job */
     /* with `keeper`: the job starts nothing, but follows this earlier command. */
     const struct receipt *attach;

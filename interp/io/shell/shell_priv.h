@@ -86,6 +86,7 @@ struct session_spec {
     bool has_secrets;         /* the request has a secret */
     bool may_send_early;      /* before SHELL_READY. A receipt must then show whether the command has started */
     bool may_share;           /* the request can use an idle shell, and leaves its shell idle. Not with the two keys beside it */
+    bool is_of_site;          /* see shell_spec */
     const char *in_path;      /* a file that follows the request, or NULL */
     /* The next two callbacks can be NULL, and must not drop the session. on_word gets each line of q_say. */
     capture_line_fn *on_data;

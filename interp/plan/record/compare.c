@@ -154,12 +154,12 @@ static void add_machines(struct arena *a, const struct val *entry, struct val *t
         val_map_set(a, to, val_cstr(change->map.pairs[i].val) ? val_cstr(change->map.pairs[i].val) : "", val_null());
 }
 
-/* Returns the key of each step that the lines expect → its machines. The key "" has those of all steps. */
+/* Returns each use that the lines expect → its machines. The key "" has those of all steps. */
 static struct map *index_machines(struct arena *a, const struct val *lines) {
     struct map *index = map_new(a);
     for (size_t i = 0; i < val_len(lines); i++) {
         const struct val *entry = lines->map.pairs[i].val;
-        const char *const keys[] = {val_get_str(entry, "step", NULL), ""};
+        const char *const keys[] = {val_get(entry, "step") ? path_use(a, lines->map.pairs[i].key) : NULL, ""};
         for (size_t k = 0; k < 2 && keys[0] && (val_get(entry, "with") || val_get(entry, "change")); k++) {
             if (!map_get(index, keys[k]))
                 map_put(index, keys[k], val_map_new(a));
@@ -178,9 +178,10 @@ static const char *find_other_machine(struct arena *a, const struct val *named, 
     return NULL;
 }
 
-const char *entry_other_machine(struct arena *a, const struct val *lines, struct map **index, const struct val *now) {
+const char *entry_other_machine(struct arena *a, const struct val *lines, struct map **index, const char *path,
+                                const struct val *now) {
     *index = *index ? *index : index_machines(a, lines);
-    return find_other_machine(a, map_get(*index, val_get_str(now, "step", "?")), now);
+    return find_other_machine(a, map_get(*index, path_use(a, path)), now);
 }
 
 /* ---- two records ---- */
@@ -195,29 +196,19 @@ struct comparer {
     struct arena *arena;
     const struct comparison_spec *spec;
     struct differences found;
-    struct map *lines;    /* key → struct step_lines * */
-    struct map *touched;  /* key → struct difference *: the edit that can change the result of this step */
-    struct map *passed;   /* key → the key of an earlier step that is now missing or later */
-    struct map *visited;
-    struct map *losses;   /* has the keys and the paths of the steps with a loss in `then` */
+    struct map *lines;    /* use → struct step_lines * */
+    struct map *edited;   /* use → struct difference *: the edit of this step, or of what it depends on */
+    struct map *touched;  /* the same, also for the steps around it, because their results come from the steps inside */
+    struct map *passed;   /* use → an earlier use that is now missing or later */
+    struct map *visited, *reported; /* have uses */
+    struct map *losses;   /* has the uses with a loss in `then` */
     const char *gap;      /* the path of a step that an edit has switched off */
-    const char *loosened; /* names an edited condition that has guarded the later steps */
+    const char *loosened; /* names an edited check that has guarded the later steps */
+    size_t nordered;      /* `found` begins with the steps that were removed or have moved */
 };
 
 static void report(struct comparer *c, struct difference d) {
     *arena_push(c->arena, c->found.items, c->found.n, c->found.cap) = d;
-}
-
-/* Returns "group.step" for "RUNBOOK:group/step". */
-static const char *path_in_key(struct arena *a, const char *key) {
-    char *path = arena_strdup(a, strrchr(key, ':') + 1);
-    for (char *slash; (slash = strchr(path, '/'));)
-        *slash = '.';
-    return path;
-}
-
-static bool is_step_key(const char *key) {
-    return strchr(key, ':') && !strchr(key, ' ');
 }
 
 static void compare_lines(struct comparer *c) {
@@ -227,7 +218,7 @@ static void compare_lines(struct comparer *c) {
     const struct val_pair *latest = NULL;
     for (size_t i = 0; i < val_len(now); i++) {
         const struct val_pair *p = &now->map.pairs[i], *old = val_pair(then, p->key);
-        const char *key = val_get_str(p->val, "step", "?");
+        const char *key = path_use(a, p->key);
         struct difference d = entry_compare(a, p->key, old ? old->val : NULL, p->val, c->spec->attested);
         if (!d.kind && old && val_get_bool(c->spec->scope, key, false) &&
             val_get_int(p->val, "count", 0) < val_get_int(old->val, "count", 0))
@@ -253,86 +244,87 @@ static void compare_lines(struct comparer *c) {
             report(c, entry_compare(a, then->map.pairs[i].key, then->map.pairs[i].val, NULL, NULL));
 }
 
-static bool is_in_scope(const struct comparer *c, const char *key) {
-    return !c->spec->scope || val_get(c->spec->scope, key);
+static bool is_in_scope(const struct comparer *c, const char *use) {
+    return !c->spec->scope || val_get(c->spec->scope, use);
 }
 
-static bool is_of(const struct runbook *rb, const char *key) {
-    return !strncmp(key, rb->name, strlen(rb->name)) && key[strlen(rb->name)] == ':';
+static bool is_inside(const char *use, const char *outer) {
+    return !strncmp(use, outer, strlen(outer)) && use[strlen(outer)] == '.';
 }
 
-/* For a key that follows `outer` in a record: the steps of a used runbook come directly after the step that uses it. */
-static bool is_inside(const struct runbook *main, const char *key, const char *outer) {
-    return (is_of(main, outer) && !is_of(main, key)) || (!strncmp(key, outer, strlen(outer)) && key[strlen(outer)] == '/');
-}
-
-/* Reports the steps that were removed or have moved, and the edits of keys such as `preconditions`. */
+/* Reports the steps that were removed or have moved. */
 static void compare_order(struct comparer *c) {
-    struct arena *a = c->arena;
-    const struct val *then = c->spec->then.steps, *now = c->spec->now.steps;
+    const struct val *then = c->spec->then.uses, *now = c->spec->now.uses;
     const struct val_pair *latest = NULL;
     const char *removed = NULL, *told = NULL;
     for (size_t i = 0; i < val_len(then); i++) {
         const struct val_pair *old = &then->map.pairs[i], *p = val_pair(now, old->key);
-        if (!strchr(old->key, ':') && p && !val_equal(old->val, p->val)) {
-            report(c, (struct difference){.kind = DIFFERS_SOURCE, .name = old->key, .is_edit = true});
-            if (strstr(old->key, " preconditions") || strstr(old->key, " requires"))
-                c->loosened = arena_printf(a, "the key%s of a runbook", strrchr(old->key, ' '));
-        }
-        if (!is_step_key(old->key))
-            continue;
         const bool has_moved = p && latest && p < latest;
-        const bool is_inside_told = told && (!p || has_moved) && is_inside(c->spec->rb, old->key, told);
-        const bool tells = !p || (has_moved && is_in_scope(c, old->key));
-        told = !tells && !is_inside_told ? NULL : is_inside_told ? told : old->key;
-        if (tells && !is_inside_told)
-            report(c, (struct difference){.kind = p ? DIFFERS_ORDER : DIFFERS_GONE, .path = path_in_key(a, old->key),
-                                          .name = p ? path_in_key(a, latest->key) : NULL, .is_edit = true});
+        if ((!p || (has_moved && is_in_scope(c, old->key))) && !(told && is_inside(old->key, told))) {
+            told = old->key;
+            report(c, (struct difference){.kind = p ? DIFFERS_ORDER : DIFFERS_GONE, .path = old->key,
+                                          .name = p ? latest->key : NULL, .is_edit = true});
+        }
         if (p && (removed || has_moved))
-            map_put(c->passed, old->key, arena_strdup(a, has_moved ? latest->key : removed));
+            map_put(c->passed, old->key, arena_strdup(c->arena, has_moved ? latest->key : removed));
         removed = p || removed ? removed : old->key;
         latest = p && !has_moved ? p : latest;
     }
 }
 
-/* user: the edit of the step that uses this runbook, or NULL. */
-static struct difference compare_feeds(struct comparer *c, const char *key, const char *half, const struct difference *user) {
-    const struct val *now = val_get(val_get(c->spec->now.feeds, key), half);
-    const struct val *then = val_get(val_get(c->spec->then.feeds, key), half);
+static struct difference compare_feeds(struct comparer *c, const char *use, const char *part) {
+    const struct val *now = val_get(val_get(c->spec->now.feeds, use), part);
+    const struct val *then = val_get(val_get(c->spec->then.feeds, use), part);
     for (size_t i = 0; i < val_len(now); i++) {
         const struct val_pair *p = &now->map.pairs[i];
-        const struct difference *source = strncmp(p->key, "step ", 5) ? NULL
-                                          : strchr(p->key, ':')       ? map_get(c->touched, p->key + 5) : user;
+        const char *result = val_get_str(p->val, "result", NULL), *given = val_get_str(p->val, "given", NULL);
+        const struct difference *source = result ? map_get(c->touched, result) : given ? map_get(c->edited, given) : NULL;
         if (source)
-            return source->name ? differs(DIFFERS_SOURCE, source->name, source->then, source->now)
-                                : differs(DIFFERS_SOURCE, arena_printf(c->arena, "the step '%s'", source->path), NULL, NULL);
-        if (val_get(then, p->key) && !record_covers(c->arena, val_get(then, p->key), p->val))
-            return differs(DIFFERS_SOURCE, p->key, val_get(then, p->key), p->val);
+            return source->name ? *source : differs(DIFFERS_SOURCE, arena_printf(c->arena, "the step '%s'", source->path), NULL, NULL);
+        const struct val *old = result || given ? NULL : val_get(then, p->key);
+        if (old && !feed_covers(c->arena, old, p->val)) {
+            const bool is_shown = feed_is_shown(old) && feed_is_shown(p->val);
+            return (struct difference){DIFFERS_SOURCE, NULL, p->key, is_shown ? old : NULL, is_shown ? p->val : NULL,
+                                       .is_feed = true};
+        }
     }
     return (struct difference){0};
 }
 
+/* A step and the steps around it, also those of other runbooks. */
+struct place {
+    const struct step *step;
+    const char *use;
+    const struct place *outer;
+};
+
+static void note_edit(struct comparer *c, const struct place *at, struct difference d) {
+    struct difference *kept = memcpy(arena_new_of(c->arena, struct difference), &d, sizeof d);
+    map_put(c->edited, at->use, kept);
+    for (const struct place *p = at; p; p = p->outer)
+        if (p == at || !map_get(c->touched, p->use))
+            map_put(c->touched, p->use, kept);
+}
+
 /* Returns how an edit has changed the step. */
-static struct difference compare_step(struct comparer *c, const struct step *st, const char *path,
-                                      const struct difference *user) {
-    const char *key = step_key(c->arena, st);
-    const struct step_lines *lines = map_get(c->lines, key);
-    struct difference d = {0};
-    if (!record_has_step(c->arena, c->spec->then.steps, st))
-        d.kind = val_get(c->spec->then.steps, key) ? DIFFERS_SOURCE : DIFFERS_NEW;
-    if (d.kind != DIFFERS_NEW && (d.kind || c->spec->then.feeds) && !record_has_gate(c->arena, c->spec->then.steps, st)) {
-        d.kind = DIFFERS_SOURCE; /* before format 1.7, a record had neither feeds nor gates */
-        c->loosened = arena_printf(c->arena, "the step '%s'", path);
-    }
-    d = d.kind ? d : compare_feeds(c, key, "control", user);
+static struct difference compare_step(struct comparer *c, const struct place *at) {
+    const struct step *st = at->step;
+    const struct step_lines *lines = map_get(c->lines, at->use);
+    const struct val *then = val_get(c->spec->then.uses, at->use);
+    const bool has_gate = !then || use_has(c->arena, then, st, ASPECT_GATE);
+    const struct difference checks = compare_feeds(c, at->use, "checks");
+    struct difference d = {.kind = !then ? DIFFERS_NEW : DIFFERS_SOURCE};
+    if (then && has_gate && use_has(c->arena, then, st, ASPECT_TEXT))
+        d = checks.kind ? checks : compare_feeds(c, at->use, "control");
     const bool has_same_control = !d.kind;
-    d = d.kind ? d : compare_feeds(c, key, "values", user);
-    d.path = path;
-    for (const struct step *s = st; d.kind && s; s = s->parent) /* the outputs of a group come from its steps */
-        if (s == st || (!s->for_each && !map_get(c->touched, step_key(c->arena, s))))
-            map_put(c->touched, step_key(c->arena, s), memcpy(arena_new_of(c->arena, struct difference), &d, sizeof d));
+    d = d.kind ? d : compare_feeds(c, at->use, "values");
+    d.path = at->use;
+    if (d.kind)
+        note_edit(c, at, d);
     if (has_same_control && lines && !lines->is_open && !lines->first.kind && !st->sub)
         d.kind = DIFFERS_NOT;
+    if (then && d.kind && (!has_gate || checks.kind || step_is_check(st)))
+        c->loosened = arena_printf(c->arena, "the step '%s'", at->use);
     if (d.kind && lines) {
         d.machine = lines->first.machine;
         c->gap = lines->first.kind == DIFFERS_GONE && !c->gap ? lines->first.path : c->gap;
@@ -340,50 +332,105 @@ static struct difference compare_step(struct comparer *c, const struct step *st,
     return d;
 }
 
+static void compare_steps(struct comparer *c, struct step *const *steps, size_t n, const struct place *owner,
+                          const struct difference *outer);
+
+/* The feeds find the steps that these keys reach. */
+static bool is_traced(const char *key) {
+    return !strcmp(key, "inputs") || !strcmp(key, "vars") || !strcmp(key, "state");
+}
+
+/* Compares the keys of a runbook that come before its steps, or else its postconditions. */
+static void compare_head(struct comparer *c, const struct runbook *rb, const char *use, bool is_after) {
+    const struct val *then = val_get(val_get(c->spec->then.uses, use), "head");
+    const struct val *now = val_get(val_get(c->spec->now.uses, use), "head");
+    for (size_t i = 0; val_is(then, VAL_MAP) && i < val_len(then) + val_len(now); i++) {
+        const char *key = (i < val_len(then) ? &then->map.pairs[i] : &now->map.pairs[i - val_len(then)])->key;
+        if ((i >= val_len(then) && val_get(then, key)) || is_after != !strcmp(key, "postconditions") ||
+            is_same_digest(val_get(then, key), val_get(now, key)))
+            continue;
+        report(c, (struct difference){.kind = DIFFERS_HEAD, .path = use, .name = key, .is_edit = true, .runbook = rb});
+        if (!is_traced(key))
+            c->loosened = arena_printf(c->arena, "the key '%s' of the runbook %s", key, rb->name);
+    }
+    const struct difference d = is_after ? (struct difference){0} : compare_feeds(c, use, "head");
+    if (d.kind) {
+        report(c, (struct difference){d.kind, *use ? use : rb->name, d.name, d.then, d.now, .is_edit = true, .is_feed = true});
+        c->loosened = arena_printf(c->arena, "a check of the runbook %s", rb->name);
+    }
+}
+
+static void compare_runbook(struct comparer *c, const struct runbook *rb, const struct place *at, bool is_open,
+                            const struct difference *outer) {
+    if (is_open)
+        compare_head(c, rb, at->use, false);
+    compare_steps(c, rb->root->children, rb->root->nchildren, at, outer);
+    if (is_open)
+        compare_head(c, rb, at->use, true);
+}
+
+static void compare_inside(struct comparer *c, const struct place *at, const struct difference *own,
+                           const struct difference *outer, bool is_first) {
+    const struct step *st = at->step;
+    compare_steps(c, st->children, st->nchildren, at, own ? own : outer);
+    if (st->sub)
+        compare_runbook(c, st->sub, at, is_first && is_in_scope(c, at->use), own && !own->name ? own : outer);
+}
+
 /* outer: the edit of a step around these steps, if it decides whether or how they run. */
-static void compare_steps(struct comparer *c, struct step *const *steps, size_t n, const char *owner,
-                          const struct difference *user, const struct difference *outer) {
+static void compare_steps(struct comparer *c, struct step *const *steps, size_t n, const struct place *owner,
+                          const struct difference *outer) {
     struct arena *a = c->arena;
     for (size_t i = 0; i < n; i++) {
         const struct step *st = steps[i];
-        const char *key = step_key(a, st), *path = path_step(a, owner, st), *gap = c->gap, *passed = map_get(c->passed, key);
-        struct difference d = is_in_scope(c, key) ? compare_step(c, st, path, user) : (struct difference){0};
-        const bool is_own = d.kind;
+        const struct place at = {st, path_step(a, owner->use, st), owner};
+        const char *gap = c->gap, *passed = map_get(c->passed, at.use);
+        struct difference d = is_in_scope(c, at.use) ? compare_step(c, &at) : (struct difference){0};
+        const struct difference *own = d.kind ? &d : NULL;
+        const bool had_loss = map_get(c->losses, at.use) || val_get(val_get(c->spec->then.uses, at.use), "loses");
+        const bool is_loss = step_can_lose(st) || had_loss, is_first = !map_get(c->visited, at.use);
         const char *source = outer ? arena_printf(a, "the step '%s'", outer->path) : gap || passed ? NULL : c->loosened;
-        if (!d.kind && is_in_scope(c, key) && step_can_lose(st) && (source || gap || passed))
-            d = differs(source ? DIFFERS_SOURCE : DIFFERS_ORDER, source ? source : gap ? gap : path_in_key(a, passed), NULL,
-                        NULL);
-        const bool is_loss = step_can_lose(st) || map_get(c->losses, key) || map_get(c->losses, path);
-        d = (struct difference){d.kind, path, d.name, d.then, d.now, st, true, is_loss, d.machine};
-        if (d.kind && !map_get(c->visited, key)) {
-            map_put(c->visited, key, c);
+        if (!own && is_in_scope(c, at.use) && step_can_lose(st) && (source || gap || passed))
+            d = differs(source ? DIFFERS_SOURCE : DIFFERS_ORDER, source ? source : gap ? gap : passed, NULL, NULL);
+        d = (struct difference){d.kind, at.use, d.name, d.then, d.now, st, true, is_loss, d.machine, NULL, d.is_feed};
+        if (d.kind && !map_get(c->reported, at.use)) {
+            map_put(c->reported, at.use, c);
             report(c, d);
         }
-        const struct difference *around = is_own ? &d : outer;
-        compare_steps(c, st->children, st->nchildren, path, user, around);
-        compare_steps(c, st->rescue, st->nrescue, path, user, around);
-        compare_steps(c, st->undo, st->nundo, path, user, NULL);
-        if (st->sub)
-            compare_steps(c, st->sub->root->children, st->sub->root->nchildren, path, map_get(c->touched, key),
-                          is_own && (d.kind == DIFFERS_NEW || !d.name) ? &d : outer);
+        map_put(c->visited, at.use, c);
+        const bool was_loose = c->loosened;
+        compare_inside(c, &at, own, outer, is_first);
+        for (size_t k = 0; st->for_each && !c->loosened && k < c->nordered; k++)
+            if (is_inside(c->found.items[k].path, at.use))
+                c->loosened = arena_printf(a, "the step '%s'", c->found.items[k].path);
+        if (st->for_each && !was_loose && c->loosened) /* a check at the end of an item guards the next item */
+            compare_inside(c, &at, own, outer, false);
+        compare_steps(c, st->rescue, st->nrescue, &at, own ? own : outer);
+        compare_steps(c, st->undo, st->nundo, &at, NULL);
     }
 }
 
 struct differences record_compare(struct arena *a, const struct comparison_spec *spec) {
-    struct comparer c = {a, spec, {0}, map_new(a), map_new(a), map_new(a), map_new(a), map_new(a), NULL, NULL};
+    struct comparer c = {a, spec, {0}, map_new(a), map_new(a), map_new(a), map_new(a), map_new(a), map_new(a), map_new(a),
+                         NULL, NULL, 0};
     compare_lines(&c);
-    if (!spec->rb || !spec->then.steps)
+    if (!spec->rb || !spec->then.uses)
         return c.found;
     for (size_t i = 0; i < val_len(spec->then.lines); i++) { /* an edit that removes `destroys` does not remove the danger */
         const struct val_pair *p = &spec->then.lines->map.pairs[i];
         if (val_get(p->val, "destroys") || (!val_get(p->val, "step") && val_get(p->val, "values")))
-            map_put(c.losses, val_get_str(p->val, "step", p->key), &c);
+            map_put(c.losses, path_use(a, p->key), &c);
+    }
+    if (spec->kept && !record_explains(a, spec->then.uses, spec->kept, spec->rb)) {
+        report(&c, (struct difference){.kind = DIFFERS_FILE, .path = spec->rb->name, .is_edit = true});
+        c.loosened = "the text of the runbook";
     }
     compare_order(&c);
-    compare_steps(&c, spec->rb->root->children, spec->rb->root->nchildren, "", NULL, NULL);
+    c.nordered = c.found.n;
+    compare_runbook(&c, spec->rb, &(struct place){.use = ""}, true, NULL);
     for (struct map_iter i = map_iter(c.lines); map_next(&i);) {
         const struct difference *d = &((const struct step_lines *)i.value)->first;
-        if (d->kind && !map_get(c.visited, i.key) && (d->is_loss || d->machine))
+        if (d->kind && !map_get(c.reported, i.key) && (d->is_loss || d->machine))
             report(&c, *d);
     }
     return c.found;
@@ -398,10 +445,7 @@ static const char *show(struct arena *a, const struct val *v) {
 static const char *describe_source(struct arena *a, const struct difference *d) {
     if (!d->name)
         return arena_printf(a, "'%s' was edited", d->path);
-    if (!d->path)
-        return arena_printf(a, "'%s' of the runbook %.*s was edited", strrchr(d->name, ' ') + 1,
-                            (int)(strrchr(d->name, ' ') - d->name), d->name);
-    if (!strncmp(d->name, "the ", 4)) /* its value is a digest or a template */
+    if (!d->then)
         return arena_printf(a, "'%s' depends on %s, which has changed", d->path, d->name);
     return arena_printf(a, "'%s' depends on %s, which was %s and is now %s", d->path, d->name, show(a, d->then), show(a, d->now));
 }
@@ -416,6 +460,10 @@ const char *difference_text(struct arena *a, const struct difference *d) {
         return arena_printf(a, d->is_loss ? "'%s' no longer comes after '%s'" : "'%s' now comes before '%s'", d->path, d->name);
     case DIFFERS_SOURCE:
         return describe_source(a, d);
+    case DIFFERS_HEAD:
+        return arena_printf(a, "'%s' of the runbook %s was edited", d->name, d->runbook->name);
+    case DIFFERS_FILE:
+        return arena_printf(a, "%s, or a runbook that it uses, has an edit whose effect quorate does not know", d->path);
     case DIFFERS_LOSERS:
         if (!d->name)
             return arena_printf(a, "the plan does not name a loss in '%s'", d->path);

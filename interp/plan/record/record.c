@@ -78,7 +78,7 @@ static const struct val *make_entry(struct arena *a, const struct plan *p, const
     val_map_set_text(a, m, "path", is_whole ? l->path : NULL);
     val_map_set_text(a, m, "will", will_name(l->will));
     val_map_set_text(a, m, "known", known_name(l->known));
-    val_map_set_text(a, m, "step", step_key(a, l->step));
+    val_map_set_text(a, m, "step", old_step_key(a, l->step));
     val_map_set_text(a, m, "why", is_whole || l->known <= KNOWN_PREDICTED ? l->why : NULL);
     /* The lines inside a helper have the inputs that matter. So a group can become a helper in a later release. */
     if (l->with && !(l->step->sub && l->step->sub->helper && !l->arrival))
@@ -132,7 +132,7 @@ struct val *record_merge(struct arena *a, const struct val *lines, const struct 
 }
 
 struct record record_make(struct arena *a, const struct record_spec *spec, const struct plan *p) {
-    return (struct record){record_merge(a, record_lines(a, p, false), p->shown), record_steps(a, p->rb),
+    return (struct record){record_merge(a, record_lines(a, p, false), p->shown), record_uses(a, p->rb),
                            record_feeds(a, spec, p)};
 }
 
@@ -156,8 +156,8 @@ const char *record_approval(struct arena *a, const char *runbook, struct record 
     sha256_init(&sum);
     add_to_digest(a, &sum, facts, run_id);
     add_to_digest(a, &sum, r.feeds, run_id);
-    for (size_t i = 0; i < val_len(r.steps); i++) /* JSON_SORTED would hide their order */
-        add_to_digest(a, &sum, val_map_with(a, val_map_new(a), r.steps->map.pairs[i].key, r.steps->map.pairs[i].val), NULL);
+    for (size_t i = 0; i < val_len(r.uses); i++) /* JSON_SORTED would hide their order */
+        add_to_digest(a, &sum, val_map_with(a, val_map_new(a), r.uses->map.pairs[i].key, r.uses->map.pairs[i].val), NULL);
     for (size_t i = 0; i < val_len(r.lines); i++) {
         const struct val *entry = r.lines->map.pairs[i].val, *attests = val_get(entry, "attests");
         if (!val_get(entry, "with") && !val_get(entry, "change"))

@@ -5,14 +5,17 @@
  *
  * `lines` maps the path of each step instance to an entry. A key that one of two entries lacks is not compared, so the records
  * of earlier releases need no migration:
- *   will, known, step     as in struct plan_line. step: see step_key
+ *   will, known, step     as in struct plan_line. step: see old_step_key
  *   with, change, digest  the inputs, the members, and the file of the step. An unknown value stands for any value
  *   values, asks          expression → value, for the keys of a step with a loss, and for its question
  *   losers, stock         the members whose data the step can lose, and what these members had when the plan was made
  *   destroys, attests, discards, spare   see saved.c. Of `destroys`, only the presence counts
  *   skipped, listed, items   around a loss: the plan does not show this step, has an entry for each item, or has this list
- * `steps` maps the key of each step, in the order of the runbook, to a digest of its text. `feeds` maps the same keys to what
- * else the step depends on: values of the site, Lua files, local files, readings, and other steps. */
+ *
+ * A *use* is the path of a step without its items (path_use), or "" for the main runbook. So a runbook that is used twice has two
+ * sets of entries. `uses` maps each use, in the order of the runbook, to the digests of its text: one for each aspect_names, and
+ * for a runbook `head`, with one for each of its other keys. `loses` marks a step with a loss.
+ * `feeds` maps each use to what else it depends on (feeds.c). */
 #ifndef PLAN_RECORD_RECORD_H
 #define PLAN_RECORD_RECORD_H
 
@@ -20,7 +23,7 @@
 #include "steps/keys.h"
 
 struct record {
-    const struct val *lines, *steps, *feeds; /* each can be NULL */
+    const struct val *lines, *uses, *feeds; /* each can be NULL */
 };
 
 /* Returns name → digest for the files of this machine that a step with these inputs copies or runs; or NULL. */
@@ -30,7 +33,7 @@ struct record_spec {
     const struct val *site;  /* the value of `site` in expressions */
     record_files_fn *files;  /* or NULL */
     void *ud;
-    bool keeps_maps;         /* otherwise a feed has only the digest of a map, whose other keys can be private */
+    bool shows_all;          /* otherwise a feed has only the digest of each value of the site that no plan shows */
 };
 
 /* ---- record.c ---- */
@@ -51,20 +54,51 @@ bool entry_may_run(const struct val *entry);
 /* Whether the line follows from the observed state and the declared effects alone. */
 bool entry_is_sure(const struct val *entry);
 
+/* ---- uses.c ---- */
+
+enum step_aspect {
+    ASPECT_TEXT,
+    ASPECT_OPENING, /* the list and the condition that a run evaluates only once */
+    ASPECT_GATE,    /* what decides whether the later steps may begin */
+};
+extern const char *const aspect_names[];
+
+const struct val *record_uses(struct arena *a, const struct runbook *rb);
+/* owner: the use of the runbook that has the step. */
+const char *step_use(struct arena *a, const char *owner, const struct step *st);
+/* Whether this entry of `uses`, which can be NULL, fits the present text of the step. */
+bool use_has(struct arena *a, const struct val *use, const struct step *st, enum step_aspect aspect);
+/* Whether the whole step only checks something, or asks a person. */
+bool step_is_check(const struct step *st);
+/* The keys of a step, without the steps inside it. with_wording: with its title, note and message. */
+struct val *step_own_keys(struct arena *a, const struct step *st, bool with_wording);
+/* The backstop: whether `approved`, a map of uses, notices each difference between two texts of a runbook. */
+bool record_explains(struct arena *a, const struct val *approved, const struct runbook *kept, const struct runbook *now);
+/* Returns NULL if the step has no key of this aspect. */
+const struct val *step_digest(struct arena *a, const struct step *st, enum step_aspect aspect);
+const struct val *step_text_digest(struct arena *a, const struct step *st, bool with_wording);
+struct val *step_gate_keys(struct arena *a, const struct step *st);
+const struct val *record_digest(struct arena *a, const struct val *v);
+
+static inline bool is_same_digest(const struct val *x, const struct val *y) {
+    return x && y ? val_equal(x, y) : x == y;
+}
+
+/* ---- old_keys.c ---- */
+
+/* Returns `uses` and `feeds` of an event of any format. rb: the present runbook. */
+struct record record_of(struct arena *a, const struct val *data, const struct runbook *rb);
+/* "RUNBOOK:GROUP/ID" */
+const char *old_step_key(struct arena *a, const struct step *st);
+/* Adds the entries of the field `steps` to `all`, and returns it. */
+const struct val *old_steps(struct arena *a, const struct runbook *rb, struct val *all);
+
 /* ---- feeds.c ---- */
 
-/* "RUNBOOK:GROUP/ID" */
-const char *step_key(struct arena *a, const struct step *st);
-/* Whether `steps` has this step with its present text. */
-bool record_has_step(struct arena *a, const struct val *steps, const struct step *st);
-/* The same for the list and the condition that a run evaluates only once. */
-bool record_has_opening(struct arena *a, const struct val *steps, const struct step *st);
-/* The same for the keys that decide whether the later steps wait for the success of this one. */
-bool record_has_gate(struct arena *a, const struct val *steps, const struct step *st);
-/* The keys of a step, without the steps inside it. with_prose: with its title, note and message. */
-struct val *step_own_keys(struct arena *a, const struct step *st, bool with_prose);
-const struct val *record_steps(struct arena *a, const struct runbook *rb);
 const struct val *record_feeds(struct arena *a, const struct record_spec *spec, const struct plan *p);
+/* Whether the feed has a value for people, and not only a digest or a use. */
+bool feed_is_shown(const struct val *feed);
+bool feed_covers(struct arena *a, const struct val *then, const struct val *now);
 /* Returns "site.…" → value for all steps. conflicts: gets the names for which the steps have different values; or NULL. */
 const struct val *record_site_values(struct arena *a, const struct val *feeds, struct map *conflicts);
 
@@ -104,6 +138,8 @@ enum difference_kind {
     DIFFERS_GONE,     /* the other way round */
     DIFFERS_ORDER,    /* the step now comes before `name` */
     DIFFERS_SOURCE,   /* its text was edited, or else the feed `name` */
+    DIFFERS_HEAD,     /* the key `name` of `runbook`. `path` is its use */
+    DIFFERS_FILE,     /* an edit that no entry explains */
     DIFFERS_VALUE,    /* `name` has another value */
     DIFFERS_LOSERS,   /* it can lose data of the member `name`, or more of it */
     DIFFERS_QUESTION,
@@ -118,6 +154,8 @@ struct difference {
     bool is_edit;                 /* a file is the cause, and not the state */
     bool is_loss;                 /* it makes a loss new or larger */
     const char *machine;          /* the step now acts on this other machine; or NULL */
+    const struct runbook *runbook; /* for DIFFERS_HEAD */
+    bool is_feed;                 /* a value or a file that the step reads has changed, and not its own text */
 };
 
 struct differences {
@@ -129,9 +167,10 @@ struct comparison_spec {
     struct record then, now;
     const struct val *attested; /* these members need no attestation any more */
     const struct runbook *rb;   /* of `now`. NULL: compare only the lines */
-    /* key → whether no instance of the step has begun, for the steps that can still run. NULL: all steps, and all lines of
+    /* use → whether no instance of the step has begun, for the steps that can still run. NULL: all steps, and all lines of
      * `then` */
     const struct val *scope;
+    const struct runbook *kept; /* the text of `rb` that the run has kept, for the backstop; or NULL */
 };
 
 struct differences record_compare(struct arena *a, const struct comparison_spec *spec);
@@ -140,7 +179,8 @@ struct difference entry_compare(struct arena *a, const char *path, const struct 
                                 const struct val *attested);
 /* Returns a machine of the entry `now` on which `lines` does not have this step act, or NULL. *index is a cache
  * for these lines, and is NULL before the first call. */
-const char *entry_other_machine(struct arena *a, const struct val *lines, struct map **index, const struct val *now);
+const char *entry_other_machine(struct arena *a, const struct val *lines, struct map **index, const char *path,
+                                const struct val *now);
 /* Whether `now` is a value that the approval of `then` covers. */
 bool record_covers(struct arena *a, const struct val *then, const struct val *now);
 /* Returns one sentence without a period. */

@@ -324,6 +324,43 @@ static void review_setup(const struct review *r, const struct step *st) {
     diag_hint(r->err, d, "add always: [{ command: [\"true\"] }] to the group");
 }
 
+/* Whether the step declares that it leaves the readings of this check as they are. */
+static bool keeps_check(const struct step *st, const struct check *c) {
+    for (const struct step_effect *e = st->effects; e && e < st->effects + st->neffects; e++)
+        for (const struct expr_ref *ref = c->expr->refs; ref < c->expr->refs + c->expr->nrefs; ref++)
+            if (ref->n > 1 && !strncmp(e->path, ref->names[1], strlen(ref->names[1])))
+                return false;
+    return !st->sub && !st->change && (!step_may_change(st) || st->has_effect);
+}
+
+static bool reads_only_readings(const struct runbook *rb, const struct expr *e) {
+    bool has_reading = false;
+    for (const struct expr_ref *ref = e->refs; ref && ref < e->refs + e->nrefs; ref++) {
+        const struct part *part = ref->n > 1 && !strcmp(ref->names[0], "state") ? runbook_part(rb, ref->names[1]) : NULL;
+        if (!strcmp(ref->names[0], "state") && !(part && part->reading))
+            return false;
+        has_reading |= part != NULL;
+    }
+    return has_reading;
+}
+
+/* Without an `effect` on each earlier change, the run itself could end the precondition, and `lasting` would stop it wrongly. */
+static void review_lasting(const struct review *r, const struct runbook *rb, const struct check *c) {
+    bool has_changed = false;
+    if (r->is_for_plan || c->is_lasting || !reads_only_readings(rb, c->expr))
+        return;
+    for (struct step *const *st = rb->all; st < rb->all + rb->nall; st++) {
+        if (has_changed && (*st)->destroys) {
+            struct diag *d = err_advise(r->err, c->mark, "not-lasting", "after a break, '%s' would destroy data although this "
+                                                                        "precondition no longer holds", (*st)->id);
+            diag_hint(r->err, d, "add lasting: true");
+        }
+        if ((*st)->destroys || !keeps_check(*st, c))
+            return;
+        has_changed |= step_may_change(*st);
+    }
+}
+
 /* ---- runbooks ---- */
 
 static void review_runbook(const struct review *r, const struct runbook *rb, bool is_certain) {
@@ -332,6 +369,8 @@ static void review_runbook(const struct review *r, const struct runbook *rb, boo
     map_put(r->visited, rb->src->name, r->visited);
     struct map *fetched = map_new(r->arena);
     review_guards(r, rb);
+    for (size_t i = 0; i < rb->npre; i++)
+        review_lasting(r, rb, &rb->pre[i]);
     for (size_t i = 0; i < rb->nall; i++) {
         const struct step *st = rb->all[i];
         review_place(r, st);

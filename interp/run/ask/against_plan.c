@@ -145,9 +145,8 @@ const char *loss_difference(struct exec *x, const struct item *it, const struct 
     if (difference || !x->spec->resume || x->run->undoing || !(step_may_change(st) || st->change) || fan_is_cleanup(it->fan))
         return difference;
     struct val *now = measure_members(x, it, true);
-    val_map_set_text(x->scratch, now, "step", step_key(x->scratch, st));
     val_map_set(x->scratch, now, "with", with ? with : val_null());
-    const char *machine = entry_other_machine(x->arena, x->run->approved.lines, &x->machines, now);
+    const char *machine = entry_other_machine(x->arena, x->run->approved.lines, &x->machines, it->path, now);
     if (!machine || is_inside_change_of(it, machine))
         return NULL;
     return arena_printf(x->scratch, "the plan does not have this step for %s", machine);
@@ -186,8 +185,8 @@ static bool covers(struct live *l, const struct plan_line *line, const char *des
 bool approval_covers(struct live *l, const struct val *with, const char *destroys, bool is_permanent) {
     const struct plan *p = l->x->has_unseen_warning ? NULL : l->x->spec->approved;
     for (const struct plan_line *line = p ? p->lines : NULL; line && line < p->lines + p->nlines; line++)
-        if (line->step == l->item->fan->step && line_is_approved_early(line) && has_same_target(line, l->item, with) &&
-            (line->step->kind == STEP_ASK ? line_is_early_decision(line) : !is_permanent || line_is_permanent(line)) &&
+        if (line->step == l->item->fan->step && line_is_approved_early(p, line) && has_same_target(line, l->item, with) &&
+            (line->step->kind == STEP_ASK ? line_is_early_decision(p, line) : !is_permanent || line_is_permanent(line)) &&
             covers(l, line, destroys))
             return true;
     return false;

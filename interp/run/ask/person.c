@@ -5,6 +5,7 @@
 #include "run/ask/internal.h"
 #include "run/resume/internal.h"
 #include "run/step_name.h"
+#include "runbook/typed_paths.h"
 #include "value/file.h"
 
 #include <string.h>

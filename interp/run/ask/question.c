@@ -75,10 +75,11 @@ static void ask(struct live *l, struct val *d, const char *text, const struct va
                                           .action = fact, .repeats = fact && !left_behind(x, l->item->fan),
                                           .changed = l->item->approval && !is_recorded_as(with, l->item->approval)}};
     /* --approve answers only if an earlier question has shown this difference */
-    q->q.differs = val_get(d, "differs") != NULL;
-    if (q->q.differs && !(l->item->question && is_recorded_as(val_str(x->scratch, text), val_str(x->scratch, l->item->question))))
+    const bool differs = val_get(d, "differs") != NULL;
+    q->q.grade = differs ? GRADE_RISK : GRADE_APPROVAL;
+    if (differs && !(l->item->question && is_recorded_as(val_str(x->scratch, text), val_str(x->scratch, l->item->question))))
         q->q.changed = true;
-    if (!attest && !fact && !q->q.differs)
+    if (!attest && !fact && !differs)
         q->q.is_covered = approval_covers(l, with, val_get_str(d, "destroys", NULL), word != NULL);
     if (!attest && !fact)
         val_map_set(x->scratch, d, "with", with ? with : val_null());

@@ -29,7 +29,9 @@ const struct event_info event_infos[EV_COUNT] = {
                          {"risks", "all rules that --accept-risk named"},
                          {"plan", "ID and SHA-256 of the saved plan; absent without a saved plan"},
                          {"about", "the program, its user, and the commit of the runbook: {version, host, user, uid, pid, yes, "
-                                   "because, git, drill, machines, place, repair, fault, approval, health}. "
+                                   "because, git, drill, machines, place, repair, fault, approval, health, targets, "
+                                   "typed_paths}. targets: the digests of variables such as KUBECONFIG. "
+                                   "typed_paths: those that quorate has made absolute, as {path: {input, relative}}. "
                                    "health: the entries of `health` that state.observed has. "
                                    "repair: how the plan of a round of `repair` was approved. fault: its {layer, finding, what}. "
                                    "approval: the value of --approve that names this plan. "
@@ -45,11 +47,13 @@ const struct event_info event_infos[EV_COUNT] = {
                          {"shown", "the plan for the steps that destroy data: "
                                    "{path: {with, values, asks, skipped, listed, items, losers}}"},
                          {"feeds", "what else the steps depend on, such as values of the site and digests of files: "
-                                   "{\"RUNBOOK:ID\": {values, control}}"},
+                                   "{use: {values, checks, control, head}}"},
+                         {"uses", "hashes of the text of each use, which is the path of a step without its items: "
+                                  "{use: {text, opens, gate, loses, head}}. The use \"\" is the main runbook"},
                          {"cluster", "the cluster of a system's runbook, or that of --cluster; otherwise absent"},
                          {"limit", "the nodes of --limit; absent without this option"},
                          {"named", "the names and IDs of the machines, records and services that the plan changes"},
-                         {"steps", "hashes of the steps, to detect changes of the runbook: {\"RUNBOOK:ID\": 128 bits}. "
+                         {"steps", "hashes of the steps by the names of their runbooks: {\"RUNBOOK:ID\": 128 bits}. "
                                    "\"RUNBOOK:ID opens\" covers the list and the condition of a step, "
                                    "and \"RUNBOOK KEY\" a key such as `vars` in a runbook"}}},
     [EV_OBSERVED] = {"state.observed", "The observed value of a part of the state is new or has changed.",
@@ -130,6 +134,8 @@ const struct event_info event_infos[EV_COUNT] = {
                   {"fix", "unplanned: the fixes for the item that was left out, as in run.ended"},
                   {"named", "after a step was planned during the run: further names, as in run.started"},
                   {"planned", "after a step was planned during the run: its lines, as in run.started"},
+                  {"repeated", "the path of a finished step with `until` whose command runs again after a break"},
+                  {"waived", "the path of a check that no longer holds, if the operator continues without it"},
                   {"member", "attested: the member that --attest has named"},
                   {"disk", "attested: as in approval.asked"},
                   {"rule", "risk: the rule that --accept-risk has named"},
@@ -169,7 +175,9 @@ const struct event_info event_infos[EV_COUNT] = {
                      {"claimed", "paths that the operator named with --done or --skip"},
                      {"retry", "true if failed steps are tried again"},
                      {"steps", "as in run.started; absent if no step has changed"},
-                     {"approved", "what the operator has approved anew: {planned, steps, feeds, named}, as in run.started"},
+                     {"uses", "likewise"},
+                     {"approved", "what the operator has approved anew: {planned, steps, uses, feeds, named, targets}, as in "
+                                  "run.started. ignored: a hash of the edits that the run does not use"},
                      {"waived", "the `waivable` of the last stop, if the operator has continued the run anyway"},
                      {"edited", "the paths of the opened steps that have changed"},
                      {"undo", "true if the run is rolled back"},

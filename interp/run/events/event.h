@@ -43,7 +43,7 @@ struct event {
 /* The format of a record. A minor version only adds fields. quorate rejects records of another major version. Version 1.1 added `masked`. Version 1.2 added
  * `texts`, which keeps the spelling of numbers such as 3.10 (val_texts). Version 1.3 added fields for the facts that only texts had before
  * (old_formats.h). Version 1.4 added `bytes`, which keeps strings that are not UTF-8 (val_bytes). */
-#define EVENT_FORMAT "1.7"
+#define EVENT_FORMAT "1.8"
 
 struct event_field {
     const char *name, *text;
@@ -51,7 +51,7 @@ struct event_field {
 struct event_info {
     const char *name; /* "step.started" */
     const char *text;
-    struct event_field fields[26]; /* the keys of event.data; ends with {0} */
+    struct event_field fields[27]; /* the keys of event.data; ends with {0} */
 };
 extern const struct event_info event_infos[EV_COUNT];
 

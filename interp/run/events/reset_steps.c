@@ -271,8 +271,6 @@ bool fold_resumed(struct run *r, const struct event *e, struct err *err) {
         r->attested = val_get(e->data, "attested");
     if (val_get(e->data, "discarded"))
         r->discarded = val_get(e->data, "discarded");
-    if (val_get(e->data, "steps"))
-        r->steps = val_get(e->data, "steps");
     r->ended = r->stopping = false;
     r->stop_why = r->cause = r->message = NULL;
     r->outcome = OUT_NONE;

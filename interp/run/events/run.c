@@ -71,9 +71,9 @@ static const struct val *take_vars(struct run *r, const struct event *e, struct 
 static bool on_run_started(struct run *r, const struct event *e, struct err *err) {
     EXPECT(!r->started, "the run has started already");
     r->started = e->data;
-    r->steps = val_get(e->data, "steps");
-    r->approved = (struct record){record_merge(r->arena, val_get(e->data, "planned"), val_get(e->data, "shown")), r->steps,
-                                  val_get(e->data, "feeds")};
+    r->approved = record_of(r->arena, e->data, r->rb);
+    r->approved.lines = record_merge(r->arena, val_get(e->data, "planned"), val_get(e->data, "shown"));
+    r->uses = r->approved.uses;
     r->root.inputs = val_get(e->data, "inputs");
     r->root.runbook_vars = take_vars(r, e, &r->root, r->masked_runbook_vars);
     r->attested = val_get(e->data, "attested");
@@ -93,10 +93,12 @@ static const struct val *with_name(struct arena *a, const struct val *names, con
 
 static bool on_resumed(struct run *r, const struct event *e, struct err *err) {
     const struct val *more = val_get(e->data, "approved");
-    if (val_get(more, "steps"))
-        r->approved = (struct record){val_map_overlay(r->arena, r->approved.lines, val_get(more, "planned")),
-                                      val_get(more, "steps"),
-                                      val_map_overlay(r->arena, r->approved.feeds, val_get(more, "feeds"))};
+    const struct record added = record_of(r->arena, more, r->rb);
+    const struct val *uses = record_of(r->arena, e->data, r->rb).uses;
+    if (added.uses)
+        r->approved = (struct record){val_map_overlay(r->arena, r->approved.lines, val_get(more, "planned")), added.uses,
+                                      val_map_overlay(r->arena, r->approved.feeds, added.feeds)};
+    r->uses = uses ? uses : r->uses;
     if (val_get_str(e->data, "waived", NULL))
         r->waived = with_name(r->arena, r->waived, val_get_str(e->data, "waived", NULL));
     r->waivable = r->unattested = r->undiscarded = NULL;
@@ -333,6 +335,8 @@ static bool on_note(struct run *r, const struct event *e, struct err *err) {
     (void)err;
     if (val_get(e->data, "planned"))
         r->approved.lines = val_map_overlay(r->arena, r->approved.lines, val_get(e->data, "planned"));
+    if (val_get_str(e->data, "waived", NULL))
+        r->waived = with_name(r->arena, r->waived, val_get_str(e->data, "waived", NULL));
     if (strcmp(val_get_str(e->data, "kind", ""), "warning") != 0)
         return true;
     if (!r->warnings)

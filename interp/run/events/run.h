@@ -53,7 +53,7 @@ struct run {
     struct map *first_state;  /* the same, as first observed */
     struct map *masked_step_vars, *masked_runbook_vars; /* path of the item → struct masked_vars * */
     const struct val *started; /* data of EV_RUN_STARTED */
-    const struct val *steps;   /* the last `steps` of EV_RUN_STARTED or EV_RESUMED (record.h), or NULL */
+    const struct val *uses;    /* the texts with which the steps have begun: the last `uses` of an event (record.h), or NULL */
     struct record approved;    /* of the first plan, with all that was approved or planned later */
     const char *waivable;      /* see EV_STOPPING; or NULL */
     const struct val *waived;  /* a list of such names, or NULL */

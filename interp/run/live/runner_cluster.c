@@ -44,10 +44,11 @@ static const struct val *evaluate(struct arena *a, const struct site_cluster *c,
     struct call_signal sig = {0};
     struct err *errors = err_new(a);
     const struct val *v = NULL;
-    bool holds = false;
     const bool is_check = c->is_health_entry && !strcmp(fact->name, "check");
-    const enum call_result result = is_check ? expr_test(c->ld->sandbox, fact->expr, scope, a, &holds, &sig, errors)
-                                             : expr_eval(c->ld->sandbox, fact->expr, scope, a, &v, &sig, errors);
+    enum call_result result = expr_eval(c->ld->sandbox, fact->expr, scope, a, &v, &sig, errors);
+    bool holds = val_is(v, VAL_STRING) || val_is(v, VAL_INT) || val_is(v, VAL_DOUBLE); /* such as the result of stdout:match() */
+    if (is_check && result == CALL_OK && !holds && !val_is_null(v))
+        result = expr_test(c->ld->sandbox, fact->expr, scope, a, &holds, &sig, errors);
     if (result == CALL_OK)
         return val_map_with(a, val_map_new(a), "value", is_check ? val_bool(a, holds) : v);
     return val_map_with(a, val_map_new(a), "error", val_str(a, errors->first ? errors->first->message : sig.text));

@@ -5,6 +5,7 @@
 #include "run/live/command_live.h"
 #include "runbook/script.h"
 #include "runbook/probe_schema.h"
+#include "runbook/typed_paths.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -117,7 +118,9 @@ static void refuse(void *ud) {
 
 static void start_command(struct act *act) {
     struct arena *a = arena_new();
+    const bool is_of_site = act->call.step->in && !act->call.step->in->is_shipped;
     struct shell_spec spec = {
+        .is_of_site = is_of_site && !act->call.reading,
         .process = {.timeout_ms = act->call.timeout_ms, .line = command_line, .ud = act}, .done = command_done,
         .keeper = act->call.keeper, .attach = act->call.attach, .is_look = act->call.is_look,
         .is_tidy = act->call.is_tidy || (act->call.step->script_file && act->call.step->script_file->is_shipped)};
@@ -125,6 +128,8 @@ static void start_command(struct act *act) {
         spec.process.cwd = val_get_str(act->call.with, "cwd", NULL);
     else
         act->refusal = command_prepare(a, act->call.with, &spec);
+    if (!act->refusal && is_of_site && !spec.attach)
+        act->refusal = typed_path_objection(act->call.with);
     if (act->refusal)
         loop_timer(act->runner->runner.loop, 0, refuse, act);
     else

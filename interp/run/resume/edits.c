@@ -37,15 +37,22 @@ static bool has_begun(const struct fan *f) {
     return found;
 }
 
+static bool is_as_begun(struct arena *a, const struct run *r, const struct fan *f, enum step_aspect aspect) {
+    return use_has(a, val_get(r->uses, path_use(a, f->path)), f->step, aspect);
+}
+
+/* A step inside a loop has one fan for each item. If one of them runs again, the others keep their results. */
 const char *edits_find_begun(struct arena *a, const struct run *r, bool repeats) {
     const struct val *restarts = run_restarts(a, r, NULL);
-    for (struct map_iter it = map_iter(r->fans); r->steps && map_next(&it);) {
+    struct map *repeated = map_new(a);
+    for (struct map_iter it = map_iter(r->fans); map_next(&it);)
+        if (waits_to_repeat(it.value) || (repeats && has_failed(r, it.value, restarts)))
+            map_put(repeated, path_use(a, ((const struct fan *)it.value)->path), repeated);
+    for (struct map_iter it = map_iter(r->fans); r->uses && map_next(&it);) {
         const struct fan *f = it.value;
-        if (f->status == FAN_WAITING || f->blocked || record_has_step(a, r->steps, f->step) ||
-            (repeats && is_in_restart(f, restarts)))
+        if (f->status == FAN_WAITING || f->blocked || is_as_begun(a, r, f, ASPECT_TEXT) || (repeats && is_in_restart(f, restarts)))
             continue;
-        if (!record_has_opening(a, r->steps, f->step) ||
-            (has_begun(f) && !waits_to_repeat(f) && !(repeats && has_failed(r, f, restarts))))
+        if (!is_as_begun(a, r, f, ASPECT_OPENING) || (has_begun(f) && !map_get(repeated, path_use(a, f->path))))
             return f->path;
     }
     return NULL;
@@ -53,21 +60,29 @@ const char *edits_find_begun(struct arena *a, const struct run *r, bool repeats)
 
 const struct val *edits_paths(struct arena *a, const struct run *r) {
     struct val *paths = val_list_new(a);
-    for (struct map_iter it = map_iter(r->fans); r->steps && map_next(&it);) {
+    for (struct map_iter it = map_iter(r->fans); r->uses && map_next(&it);) {
         const struct fan *f = it.value;
-        if (f->nitems && !record_has_step(a, r->steps, f->step))
+        if (f->nitems && !is_as_begun(a, r, f, ASPECT_TEXT))
             val_list_add(a, paths, val_str(a, f->path));
     }
     return paths;
 }
 
-bool edits_exist(struct arena *a, const struct val *steps, const struct runbook *rb, const struct files *shipped) {
+static bool has_edit(struct arena *a, const struct val *uses, const struct runbook *rb, const char *owner,
+                     const struct files *shipped) {
     const bool counts = !shipped || files_has_embedded(shipped, rb->src);
-    for (size_t i = 0; steps && i < rb->nall; i++)
-        if ((counts && !record_has_step(a, steps, rb->all[i])) ||
-            (rb->all[i]->sub && edits_exist(a, steps, rb->all[i]->sub, shipped)))
+    for (size_t i = 0; i < rb->nall; i++) {
+        const char *use = step_use(a, owner, rb->all[i]);
+        const bool is_new_use = shipped && !val_get(uses, owner); /* the site has added it since */
+        if ((counts && !is_new_use && !use_has(a, val_get(uses, use), rb->all[i], ASPECT_TEXT)) ||
+            (rb->all[i]->sub && has_edit(a, uses, rb->all[i]->sub, use, shipped)))
             return true;
+    }
     return false;
+}
+
+bool edits_exist(struct arena *a, const struct run *r, const struct files *shipped) {
+    return r->uses && has_edit(a, r->uses, r->rb, "", shipped);
 }
 
 static void add_indented(struct buf *b, const char *text) {
@@ -100,10 +115,10 @@ const struct val *edits_failed_texts(struct arena *a, const struct run *r, const
     struct map *seen = map_new(a); /* a step inside a loop has one fan for each item */
     for (struct map_iter it = map_iter(r->fans); map_next(&it);) {
         const struct fan *f = it.value;
-        if (!has_failed(r, f, restarts) || files_has_embedded(files, f->step->in->src) || map_get(seen, step_key(a, f->step)))
+        if (!has_failed(r, f, restarts) || files_has_embedded(files, f->step->in->src) || map_get(seen, path_use(a, f->path)))
             continue;
         struct buf b = BUF_INIT;
-        map_put(seen, step_key(a, f->step), seen);
+        map_put(seen, path_use(a, f->path), seen);
         add_step(a, f->step, &b);
         val_map_set_text(a, texts, f->path, b.len && b.len <= most_text ? b.data : NULL);
         buf_done(&b);

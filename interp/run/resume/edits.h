@@ -7,10 +7,10 @@
 /* Returns the path of a step that has begun and is now different, or NULL. repeats: the failed steps can differ, because they
  * begin again or stay failed. */
 const char *edits_find_begun(struct arena *a, const struct run *r, bool repeats);
-/* Returns the paths of the opened steps that differ from the last `steps` in the journal. */
+/* Returns the paths of the opened steps that differ from r->uses. */
 const struct val *edits_paths(struct arena *a, const struct run *r);
-/* Whether a step differs from `steps` (record.h). shipped: only the embedded runbooks of these files count; or NULL. */
-bool edits_exist(struct arena *a, const struct val *steps, const struct runbook *rb, const struct files *shipped);
+/* Whether a step differs from r->uses. shipped: only the embedded runbooks of these files count; or NULL. */
+bool edits_exist(struct arena *a, const struct run *r, const struct files *shipped);
 /* Returns path → text for the site's steps that --retry would repeat. */
 const struct val *edits_failed_texts(struct arena *a, const struct run *r, const struct files *files);
 

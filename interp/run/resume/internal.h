@@ -29,6 +29,8 @@ void recheck_parts(struct exec *x, const struct item *home, struct map *set);
 
 /* Call this when the run is resumed, and after each answer of a person. */
 void evidence_note_break(struct exec *x, bool is_resumed);
+/* Call this before a step reads the state. A suspension is a break, and ends each look that has begun before it. */
+void evidence_note_suspension(struct live *l);
 /* Call this before a step begins. Returns true if the step is a change, and must wait until the old evidence was checked. */
 bool evidence_holds_back(struct live *l);
 

@@ -50,20 +50,20 @@ void replay_prepare(struct arena *a, struct run *r, const struct plan *observed,
 
 /* ---- the steps that are left. They come from the tree, because a prediction can miss a step ---- */
 
-static void add_steps(struct arena *a, struct step *const *steps, size_t n, struct val *scope) {
+static void add_steps(struct arena *a, struct step *const *steps, size_t n, const char *owner, struct val *scope) {
     for (size_t i = 0; i < n; i++)
-        scope_add(a, steps[i], scope);
+        scope_add(a, steps[i], path_step(a, owner, steps[i]), scope);
 }
 
-void scope_add(struct arena *a, const struct step *st, struct val *scope) {
-    if (val_get(scope, step_key(a, st)))
+void scope_add(struct arena *a, const struct step *st, const char *use, struct val *scope) {
+    if (val_get(scope, use))
         return;
-    val_map_set(a, scope, step_key(a, st), val_bool(a, true));
-    add_steps(a, st->children, st->nchildren, scope);
-    add_steps(a, st->rescue, st->nrescue, scope);
-    add_steps(a, st->undo, st->nundo, scope);
+    val_map_set(a, scope, use, val_bool(a, true));
+    add_steps(a, st->children, st->nchildren, use, scope);
+    add_steps(a, st->rescue, st->nrescue, use, scope);
+    add_steps(a, st->undo, st->nundo, use, scope);
     if (st->sub)
-        add_steps(a, st->sub->root->children, st->sub->root->nchildren, scope);
+        add_steps(a, st->sub->root->children, st->sub->root->nchildren, use, scope);
 }
 
 static bool can_continue(const struct fan *f) {
@@ -91,20 +91,21 @@ static const struct val *find_scope(struct arena *a, const struct run *r) {
     struct map *begun = map_new(a);
     struct passed_check *checks;
     for (size_t i = run_passed_checks(a, r, &checks); i-- > 0;)
-        if (checks[i].fan->step->until) /* its command runs again */
-            val_map_set(a, scope, step_key(a, checks[i].fan->step), val_bool(a, false));
+        if (passed_check_runs(&checks[i]) || checks[i].is_recent)
+            val_map_set(a, scope, path_use(a, checks[i].fan->path), val_bool(a, false));
     for (struct map_iter i = map_iter(r->fans); map_next(&i);) {
         const struct fan *f = i.value;
+        const char *use = path_use(a, f->path);
         if (can_continue(f) && has_item_left(f))
-            scope_add(a, f->step, whole);
+            scope_add(a, f->step, use, whole);
         else if (can_continue(f))
-            add_steps(a, f->step->rescue, f->step->nrescue, whole);
+            add_steps(a, f->step->rescue, f->step->nrescue, use, whole);
         if (can_continue(f))
-            val_map_set(a, scope, step_key(a, f->step), val_bool(a, !f->nitems));
+            val_map_set(a, scope, use, val_bool(a, !f->nitems));
         if (f->ended[OUT_OK])
-            add_steps(a, f->step->undo, f->step->nundo, undone);
+            add_steps(a, f->step->undo, f->step->nundo, use, undone);
         if (f->nitems)
-            map_put(begun, step_key(a, f->step), begun);
+            map_put(begun, use, begun);
     }
     for (const struct val_pair *p = whole->map.pairs; p && p < whole->map.pairs + val_len(whole); p++)
         if (!val_get(undone, p->key))
@@ -133,71 +134,62 @@ bool run_has_loss_left(const struct run *r) {
 
 /* ---- the checks that have passed ---- */
 
-struct test {
-    struct arena *arena;
-    size_t *pending;
-    const struct val *outputs;
-};
-
-static void tested(void *ud, enum outcome outcome, const struct val *outputs, const char *message) {
-    struct test *t = ud;
-    (void)outcome, (void)message;
-    t->outputs = outputs ? val_copy(t->arena, outputs) : NULL;
-    --*t->pending;
+/* Returns the state at the end of the run's last step, or NULL if a step has an unknown outcome. */
+static struct model *restore_last_state(const struct run *r, const struct model *present) {
+    for (struct map_iter i = map_iter(r->items); map_next(&i);)
+        if (((const struct item *)i.value)->orphan)
+            return NULL;
+    struct model *state = model_clone(present);
+    for (struct map_iter i = map_iter(r->state); map_next(&i);)
+        if (!is_masked(i.value))
+            model_set(state, i.key, i.value);
+    return state;
 }
 
-static void note_check(const struct evaluator *ev, const struct passed_check *c, const struct test *t, struct val *notes) {
+/* last: evaluates on the result of restore_last_state. A shipped runbook expects that its steps end its earlier checks. */
+static void note_checks(const struct evaluator *ev, const struct evaluator *last, const struct run *r, struct val *notes) {
     struct arena *a = ev->arena;
-    const bool is_tested = c->fan->step->until ? t->pending != NULL : !origin_home(origin_of_fan(c->fan))->fan;
-    const struct evaluated now = is_tested ? passed_check_judge(ev, c, t->outputs) : (struct evaluated){.ok = true};
-    const char *name = arena_printf(a, "'%s' (%s)", passed_check_path(c), passed_check_title(ev, c));
-    if (c->is_recent)
-        val_list_add(a, notes, val_printf(a, "%s had passed%s. It must hold again before the next change.", name,
-                                          now.ok ? "" : ", and does not hold now"));
-    else if (!is_tested)
-        val_list_add(a, notes, val_printf(a, "%s had passed. quorate has not tested it again.", name));
-    else if (!now.ok)
-        val_list_add(a, notes, val_printf(a, "Warning: %s had passed, and %s now. The later steps of this run can be the reason. "
-                                             "quorate does not wait for it again.", name,
-                                          now.status == CALL_OK ? "does not hold" : "cannot be checked"));
-}
-
-static void test_checks(const struct evaluator *ev, const struct run *r, struct runner *runner, struct rest *rest) {
-    struct arena *a = ev->arena;
-    struct passed_check *checks;
-    const size_t n = run_passed_checks(a, r, &checks);
-    struct test *tests = arena_array(a, struct test, n + 1);
-    size_t *pending = arena_new_of(a, size_t);
-    for (size_t i = 0; runner && i < n; i++) {
-        struct act_call *call = arena_new_of(a, struct act_call);
-        *call = checks[i].fan->step->until ? passed_check_call(ev, &checks[i]) : *call;
-        if (!call->with)
-            continue;
-        tests[i] = (struct test){a, pending, NULL};
-        call->log = act_ignore_line;
-        call->done = tested;
-        call->ud = &tests[i];
-        ++*pending;
-        runner->ops->act(runner, call);
-    }
-    while (*pending && loop_once(runner->loop)) {
-    }
-    for (size_t i = 0; i < n; i++) {
-        note_check(ev, &checks[i], &tests[i], rest->notes);
-        rest->needs_runner |= checks[i].fan->step->until != NULL;
+    struct passed_check *all;
+    struct map *told = map_new(a);
+    const size_t n = run_passed_checks(a, r, &all);
+    for (const struct passed_check *c = all; c && c < all + n; c++) {
+        const bool is_shipped = passed_check_origin(c).in->is_shipped;
+        const struct evaluated now = passed_check_is_planned(c) ? passed_check_judge(ev, c, NULL) : (struct evaluated){.ok = true};
+        const char *text = NULL;
+        if (c->is_recent)
+            text = arena_printf(a, "'%s' (%s) had passed%s. It must hold again before the next change.", passed_check_path(c),
+                                passed_check_title(ev, c), now.ok ? "" : ", and does not hold now");
+        else if (!now.ok && (!is_shipped || (last->state && passed_check_judge(last, c, NULL).ok)))
+            text = arena_printf(a, "Warning: %s", passed_check_warning(ev, c, now));
+        else if (!is_shipped && !passed_check_is_planned(c))
+            text = arena_printf(a, "'%s' (%s) had passed. quorate tests it again before the next change, and warns if it does "
+                                   "not hold.", passed_check_path(c), passed_check_title(ev, c));
+        if (text && (c->is_recent || !map_get(told, passed_check_key(a, c)))) {
+            map_put(told, passed_check_key(a, c), told);
+            val_list_add(a, notes, val_str(a, text));
+        }
     }
 }
 
 /* The run checks them again, and also those of the open groups (recheck.c). */
-static void test_preconditions(const struct evaluator *ev, const struct run *r, struct val *notes) {
+static void note_preconditions(const struct evaluator *ev, const struct evaluator *last, const struct run *r, struct val *notes) {
+    struct arena *a = ev->arena;
     const struct scope scope = eval_scope(ev, origin_of_runbook(&r->root));
+    const struct scope last_scope = eval_scope(last->state ? last : ev, origin_of_runbook(&r->root));
+    const bool is_shipped = r->rb->is_shipped, has_loss = run_has_loss_left(r);
     bool has_changed = false;
     for (struct map_iter i = map_iter(r->items); map_next(&i);)
         has_changed |= ((const struct item *)i.value)->attempt && step_may_change(((const struct item *)i.value)->fan->step);
     for (const struct check *c = r->rb->pre; c && c < r->rb->pre + r->rb->npre; c++) {
-        const struct plan_check now = plan_check_leniently(ev->arena, ev->ld, c, &scope);
-        if (!now.held && !c->is_warning && (c->is_lasting || !has_changed))
-            val_list_add(ev->arena, notes, val_printf(ev->arena, "A precondition does not hold now: %s", now.message));
+        const struct plan_check now = plan_check_leniently(a, ev->ld, c, &scope);
+        if (now.held || c->is_warning)
+            continue;
+        if (c->is_lasting || !has_changed)
+            val_list_add(a, notes, val_printf(a, "A precondition does not hold now: %s", now.message));
+        else if (has_loss && (!is_shipped || plan_check_leniently(a, ev->ld, c, &last_scope).held))
+            val_list_add(a, notes, val_printf(a, "Warning: a precondition had passed, and %s now: %s The steps of this run can be "
+                                                 "the reason, so the run does not stop.",
+                                              now.untold ? "cannot be checked" : "does not hold", with_period(a, now.message)));
     }
 }
 
@@ -251,7 +243,7 @@ static void settle_claims(struct arena *a, struct run *r, const struct resume *r
 }
 
 bool rest_plan(struct arena *a, const char *id, const struct plan_spec *given, const struct plan *observed, struct resume re,
-               struct runner *runner, struct rest *ret, struct err *err) {
+               struct rest *ret, struct err *err) {
     struct plan_spec spec = *given;
     struct run *r = run_new(a, id, spec.rb);
     for (size_t i = 0; i < re.n; i++)
@@ -271,8 +263,12 @@ bool rest_plan(struct arena *a, const char *id, const struct plan_spec *given, c
     replay_prepare(a, r, observed, &spec);
     const struct evaluator ev = {.arena = a, .ld = spec.ld, .state = state, .site = spec.site, .run = spec.run};
     settle_claims(a, r, &re, ret->notes);
-    test_preconditions(&ev, r, ret->notes);
-    test_checks(&ev, r, runner, ret);
+    struct evaluator last = ev;
+    last.state = restore_last_state(r, state);
+    note_preconditions(&ev, &last, r, ret->notes);
+    note_checks(&ev, &last, r, ret->notes);
+    if (last.state)
+        model_free(last.state);
     set_up_again(a, r, ret->notes);
     ret->scope = find_scope(a, r);
     struct prediction *w = rollback_predict_begin(a, &spec, plan);

@@ -18,32 +18,44 @@ struct rest {
     const struct plan *plan;
     const struct val *scope; /* see comparison_spec */
     struct val *notes;       /* a list of sentences */
-    bool needs_runner;       /* for its notes */
 };
 
 /* Plans the remaining steps on the present state. Returns false only if the options or the events do not fit the run.
- * observed: the result of prepare_bind. runner: repeats the earlier waits once; NULL: quorate runs no step. */
+ * observed: the result of prepare_bind. */
 bool rest_plan(struct arena *a, const char *id, const struct plan_spec *spec, const struct plan *observed, struct resume re,
-               struct runner *runner, struct rest *ret, struct err *err);
+               struct rest *ret, struct err *err);
 /* Makes a replayed run ready for a prediction: it gets the present inputs, and its masked secrets become unknown values.
  * spec->run gets the decisions that the journal has. */
 void replay_prepare(struct arena *a, struct run *r, const struct plan *observed, struct plan_spec *spec);
 /* Adds the step and all steps inside it to a scope. */
-void scope_add(struct arena *a, const struct step *st, struct val *scope);
+void scope_add(struct arena *a, const struct step *st, const char *use, struct val *scope);
 /* Whether a loss can still begin, also through --retry. Ignores cleanup, and steps that may have run already. */
 bool run_has_loss_left(const struct run *r);
 
-/* ---- evidence.c ---- */
+/* ---- passed.c ---- */
 
-/* A wait_for, an `until`, or a skipped `fail` that has let the run pass. */
+/* A wait_for, an `until`, a skipped `fail`, a `verify` or a precondition that has let the run pass. */
 struct passed_check {
     const struct fan *fan;
-    const struct item *item; /* NULL for `fail` */
-    bool is_recent;          /* no change has begun since. The others belong to groups that are still open */
-    bool may_be_own;         /* an unfinished loss, which does not count as a change here, has begun since */
+    const struct item *item;  /* NULL for `fail` */
+    const struct check *pre;  /* a precondition of the step or of its runbook; or NULL */
+    bool is_verify;
+    bool is_recent;           /* a wait or a guard after which no change has begun. It must hold again. The others only warn */
+    bool may_be_own;          /* a failed attempt or an unfinished loss has begun since. They do not count as changes */
 };
 
+/* Has the checks that only warn if a loss is left. */
 size_t run_passed_checks(struct arena *a, const struct run *r, struct passed_check **ret);
+struct origin passed_check_origin(const struct passed_check *c);
+const struct expr *passed_check_condition(const struct passed_check *c);
+/* Returns a text that is the same for all items of a loop. */
+const char *passed_check_key(struct arena *a, const struct passed_check *c);
+/* Whether its test needs the command of an `until`. */
+bool passed_check_runs(const struct passed_check *c);
+/* Whether the state of the main runbook is enough for its test, so that the plan of a resume has the result. */
+bool passed_check_is_planned(const struct passed_check *c);
+/* Returns the sentence for a check that only warns. */
+const char *passed_check_warning(const struct evaluator *ev, const struct passed_check *c, struct evaluated now);
 const char *passed_check_path(const struct passed_check *c);
 const char *passed_check_title(const struct evaluator *ev, const struct passed_check *c);
 /* Returns the call that repeats a step with `until` once, without its callbacks. `with` is NULL if an input is missing. */
@@ -51,6 +63,10 @@ struct act_call passed_check_call(const struct evaluator *ev, const struct passe
 /* outputs: of this call, or NULL. */
 struct evaluated passed_check_judge(const struct evaluator *ev, const struct passed_check *c, const struct val *outputs);
 
+bool item_is_change(const struct item *it);
+/* Returns the open group whose setup or cleanup has the item, or NULL. */
+const struct item *item_guard(const struct item *it);
+bool fan_is_within(const struct fan *f, const struct item *group);
 /* Whether a new run can repeat all steps that have begun. Each of them only reads, or is repeatable with an empty `effect`. */
 bool run_is_repeatable(const struct run *r);
 

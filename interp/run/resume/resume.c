@@ -243,10 +243,12 @@ static void resumed(struct exec *x, const struct val *choices) {
     if (val_len(attested))
         val_map_set(x->scratch, d, "attested", attested);
     discard_add_names(x, d);
-    const struct val *steps = record_steps(x->scratch, x->run->rb);
-    const bool is_edited = !x->run->steps || !is_recorded_as(steps, x->run->steps); /* unlike val_equal, it compares the order */
-    if (is_edited)
-        val_map_set(x->scratch, d, "steps", steps);
+    const struct val *uses = record_uses(x->scratch, x->run->rb);
+    const bool is_edited = !x->run->uses || !is_recorded_as(uses, x->run->uses); /* unlike val_equal, it compares the order */
+    if (is_edited) {
+        val_map_set(x->scratch, d, "steps", old_steps(x->scratch, x->run->rb, event_data(x)));
+        val_map_set(x->scratch, d, "uses", uses);
+    }
     record_event(x, EV_RESUMED, NULL, 0, d);
     if (is_edited)
         sources_record(x);

@@ -40,14 +40,15 @@ static void add_script(void *ud, const struct step *st) {
         add_file(ud, i.value);
 }
 
-static void add_runbook(struct collection *c, const struct runbook *rb) {
-    if (val_get(c->runbooks, rb->name))
+/* name: as the loader looks it up. Two files can have the same name of a runbook. */
+static void add_runbook(struct collection *c, const struct runbook *rb, const char *name) {
+    if (val_get(c->runbooks, name))
         return;
-    val_map_set_text(c->x->scratch, c->runbooks, rb->name, source_path(rb->src));
+    val_map_set_text(c->x->scratch, c->runbooks, name, source_path(rb->src));
     add_file(c, rb->src);
     for (size_t i = 0; i < rb->nall; i++)
         if (rb->all[i]->sub)
-            add_runbook(c, rb->all[i]->sub);
+            add_runbook(c, rb->all[i]->sub, val_get_str(rb->all[i]->doc, "uses", "") + strlen("runbook:"));
 }
 
 void sources_record(struct exec *x) {
@@ -57,7 +58,7 @@ void sources_record(struct exec *x) {
         return;
     struct collection c = {x, read_contents(x->scratch, re ? re->events : NULL, re ? re->n : 0, &last),
                            event_data(x), event_data(x), event_data(x), event_data(x)};
-    add_runbook(&c, x->run->rb);
+    add_runbook(&c, x->run->rb, x->run->rb->name);
     runbook_each_command(x->run->rb, add_script, &c);
     struct val *d = event_data(x);
     val_map_set(x->scratch, d, "runbooks", c.runbooks);

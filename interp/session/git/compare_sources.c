@@ -56,7 +56,7 @@ static void add_site_value(struct arena *a, const char *heading, const struct va
 static void add_site_values(struct app *c, const struct plan *p, struct val *texts) {
     struct arena *a = c->arena;
     const struct record_spec spec = {.ld = &c->loader, .site = site_seen(a, c->site, site_nodes_val(c->site, a)),
-                                     .keeps_maps = true};
+                                     .shows_all = true};
     const struct val *values = record_site_values(a, record_feeds(a, &spec, p), NULL);
     for (size_t i = 0; i < val_len(values); i++)
         add_site_value(a, values->map.pairs[i].key, values->map.pairs[i].val, texts);

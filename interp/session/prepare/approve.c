@@ -20,13 +20,17 @@ static bool can_change(const struct plan_line *l) {
     return found;
 }
 
+enum decision_kind operator_decides(const struct app *c, enum grade grade) {
+    return decide(grade, isatty(STDIN_FILENO) && !c->drill, c->opt.yes);
+}
+
 /* A rehearsal changes nothing, so it only shows the questions of shipped steps. */
 bool plan_needs_approval(const struct app *c, const struct plan *p) {
-    if (c->opt.yes || c->drill || !isatty(STDIN_FILENO))
+    if (operator_decides(c, GRADE_SAME) != DECISION_ASK)
         return false;
     for (const struct plan_line *l = p->lines; l && l < p->lines + p->nlines; l++)
-        if ((c->runner->real && can_change(l)) || line_is_early_decision(l) ||
-            (line_is_approved_early(l) && (l->destroys || l->step->approve || val_get(l->change, "demotes"))))
+        if ((c->runner->real && can_change(l)) || line_is_early_decision(p, l) ||
+            (line_is_approved_early(p, l) && (l->destroys || l->step->approve || val_get(l->change, "demotes"))))
             return true;
     return false;
 }
@@ -47,7 +51,7 @@ static const char *describe_permanent(struct arena *a, const struct plan *p) {
     const char *text = NULL;
     struct map *seen = map_new(a);
     for (const struct plan_line *l = p->lines; l < p->lines + p->nlines; l++)
-        if (line_is_approved_early(l) && line_is_permanent(l) && !map_get(seen, l->destroys)) {
+        if (line_is_approved_early(p, l) && line_is_permanent(l) && !map_get(seen, l->destroys)) {
             map_put(seen, l->destroys, seen);
             text = text ? arena_printf(a, "%s; %s", text, l->destroys) : l->destroys;
         }
@@ -57,7 +61,7 @@ static const char *describe_permanent(struct arena *a, const struct plan *p) {
 const struct lock_waiting *plan_approve(struct app *c, const struct plan *p, struct asker *asker, struct question q) {
     struct arena *a = c->arena;
     for (const struct plan_line *l = p->lines; l < p->lines + p->nlines; l++) {
-        if (!line_is_early_decision(l))
+        if (!line_is_early_decision(p, l))
             continue;
         const struct question decision = {.path = l->path, .text = phrase_source(a, &l->wording->request), .fact = true};
         const struct lock_waiting *w = question_put(c, asker, &decision);

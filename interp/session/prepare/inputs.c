@@ -1,5 +1,6 @@
 #include "session/secrets/credentials.h"
 
+#include "runbook/typed_paths.h"
 #include "session/drilled.h"
 #include "session/prepare/prepare.h"
 #include "session/round.h"

@@ -2,8 +2,10 @@
 #include "session/picture.h"
 
 #include "plan/problems.h"
+#include "plan/record/record.h"
 #include "plan/review/review.h"
 #include "runbook/site/cluster_state.h"
+#include "runbook/typed_paths.h"
 #include "session/advice/vet.h"
 #include "session/checks/preflight.h"
 #include "session/git/git.h"
@@ -165,6 +167,35 @@ const char *plan_refusal(struct arena *a, const struct plan *p) {
     return NULL;
 }
 
+/* Returns inputs that stand for those of an undo step, of which the plan has only the values. */
+static const struct val *imitate_undo(struct arena *a, const struct plan_line *l, const struct step *undo) {
+    const struct val *with = val_map_with(a, NULL, "env", val_get(l->undo_values, path_step(a, l->path, undo)));
+    for (const char *const *key = (const char *const[]){"cwd", "on", NULL}; *key; key++)
+        if (tmpl_at(undo->context, *key) && tmpl_is_const(tmpl_at(undo->context, *key)))
+            with = val_map_with(a, with, *key, val_get(undo->doc, *key));
+    return with;
+}
+
+/* The runner repeats this for the values that the plan does not know. */
+static bool check_typed_paths(struct app *c, const struct plan *p) {
+    for (const struct plan_line *l = p->lines; l && l < p->lines + p->nlines; l++) {
+        const bool is_command = l->step->kind == STEP_COMMAND && l->will != WILL_SKIP && val_len(typed_paths_add(NULL));
+        const char *why = is_command ? typed_path_objection(l->with) : NULL;
+        if (!why && is_command && plan_has_unknown(l->with) && val_is(l->with, VAL_MAP)) /* a word can be partly known */
+            why = typed_path_objection(val_map_with(c->arena, l->with, "env", pinned_texts(c->arena, l)));
+        for (size_t i = 0; !why && l->step->kind == STEP_COMMAND && i < val_len(l->spare_inputs); i++)
+            why = typed_path_objection(l->spare_inputs->map.pairs[i].val);
+        for (struct step **undo = l->step->undo; !why && undo && undo < l->step->undo + l->step->nundo; undo++)
+            if ((*undo)->kind == STEP_COMMAND && val_get(l->undo_values, path_step(c->arena, l->path, *undo)))
+                why = typed_path_objection(imitate_undo(c->arena, l, *undo));
+        if (why && !l->is_shipped) {
+            err_add(c->err, l->step->mark, "relative-path", "nothing was changed, because in the step '%s', %s", l->path, why);
+            return false;
+        }
+    }
+    return true;
+}
+
 /* Makes and explores the plan. Evaluates --attest twice. First matches the names with the machines in the observed state. After planning, compares the names
  * with the attestations that the plan needs. */
 static bool prepare_whole(struct app *c, struct prepare_spec *spec, struct prepared *p) {
@@ -177,7 +208,8 @@ static bool prepare_whole(struct app *c, struct prepare_spec *spec, struct prepa
     spec->run = c->run_val;
     if (!plan_observed(c->arena, spec, p, c->err))
         return false;
-    if (!attest_known(c, p->rb, p->state, p->plan, NULL) || !step_files_required(c, p->plan)) {
+    if (!attest_known(c, p->rb, p->state, p->plan, NULL) || !step_files_required(c, p->plan) ||
+        !check_typed_paths(c, p->plan)) {
         model_free(p->state);
         return false;
     }

@@ -84,10 +84,11 @@ static void list_new_risks(struct arena *a, const struct plan *then, const struc
 static int approve(struct app *c, const char *word, const struct prepared *then, const struct prepared *now, struct execution *e, bool *ret_waited) {
     struct buf b = BUF_INIT, risks = BUF_INIT;
     list_new_risks(c->arena, then->plan, now->plan, plans_compare(c, then, now, NULL), &risks);
-    const struct question q = {.path = "plan.changed", .text = "Carry out the new plan?", .fact = risks.len > 0};
-    *ret_waited = q.fact || !c->opt.yes;
+    const struct question q = {.path = "plan.changed", .text = "Carry out the new plan?", .changed = risks.len > 0,
+                               .grade = risks.len ? GRADE_RISK : GRADE_APPROVAL};
+    *ret_waited = operator_decides(c, q.grade) != DECISION_CONTINUE;
     plan_show(c, now, NULL, false, style_for(stderr, c->opt.color), &b);
-    if (q.fact)
+    if (risks.len)
         buf_printf(&b, "\nThese risks are new%s:\n%s", c->opt.yes ? ", so --yes does not approve the new plan" : "", risks.data);
     else
         buf_adds(&b, "\nThe new plan destroys no more than the old plan, and needs no new attestation.\n");

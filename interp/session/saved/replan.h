@@ -26,6 +26,8 @@ int attest_ask(struct app *c, const char *word, struct prepared *p, struct asker
 
 /* ---- approve.c ---- */
 
+/* Calls `decide` for the terminal and the options of this command. */
+enum decision_kind operator_decides(const struct app *c, enum grade grade);
 /* Whether a person must approve the plan on the terminal before its first step. */
 bool plan_needs_approval(const struct app *c, const struct plan *p);
 /* Asks on the terminal for the decisions of the shipped steps, and then q. Adds the permanent losses and a lock on a minority to

@@ -7,6 +7,7 @@
 #include "runbook/step/keys.h"
 #include "ui/plan/tree.h"
 #include "ui/terminal/para.h"
+#include "value/redacted.h"
 #include "value/yaml.h"
 
 #include <string.h>
@@ -143,6 +144,9 @@ static void note_planned(struct arena *a, struct map *planned, const struct plan
     for (size_t i = 0; i < n; i++) {
         if (lines[i].wording) {
             map_put(planned, address_of(a, lines[i].step), planned);
+            const bool hides_secret = lines[i].with && is_masked(record_value(a, lines[i].with));
+            for (const struct step *st = lines[i].step; hides_secret && st; st = st->parent) /* a group can give the `env` */
+                map_put(planned, address_of(a, st->doc), planned);
             note_planned(a, planned, lines[i].wording->inside, lines[i].wording->ninside);
         }
     }
@@ -157,6 +161,11 @@ static bool is_in_row(const char *key) {
     return true;
 }
 
+/* A row has *** for each secret, so only the written keys show which one it is. */
+static bool is_shown_without_secret(const char *key) {
+    return is_prose_or_steps(key) || !strcmp(key, "id") || !strcmp(key, "note");
+}
+
 static bool is_undo_step(const struct step *st) {
     for (; st->parent; st = st->parent)
         for (size_t i = 0; i < st->parent->nundo; i++)
@@ -167,9 +176,9 @@ static bool is_undo_step(const struct step *st) {
 
 static void add_runbook(struct listing *l, const struct runbook *rb, struct map *planned) {
     struct arena *a = l->arena;
-    if (map_get(planned, rb->name))
+    if (map_get(planned, rb->src->name))
         return;
-    map_put(planned, rb->name, planned);
+    map_put(planned, rb->src->name, planned);
     add_document(l, arena_printf(a, "the runbook %s", rb->name), rb->doc, is_prose_or_steps);
     for (size_t i = 0; i < rb->nall; i++) {
         const struct step *st = rb->all[i];
@@ -178,7 +187,8 @@ static void add_runbook(struct listing *l, const struct runbook *rb, struct map 
         const size_t before = l->n;
         add_document(l, arena_printf(a, "%s%s of %s%s", id ? "the step " : "a step", id ? id : "", rb->name,
                                      has_row ? "" : ", which this plan skips"),
-                     st->doc, has_row ? is_in_row : step_key_has_steps);
+                     st->doc, !has_row ? step_key_has_steps : map_get(planned, address_of(a, st->doc)) ? is_shown_without_secret
+                                                                                                        : is_in_row);
         l->n = l->n == before + 1 ? before : l->n;
     }
     for (size_t i = 0; i < rb->nall; i++)
@@ -225,9 +235,9 @@ static void add_written(struct listing *l, size_t depth, const char *heading, co
 }
 
 static void add_written_runbooks(struct listing *l, const struct runbook *rb, struct map *listed) {
-    if (map_get(listed, rb->name))
+    if (map_get(listed, rb->src->name))
         return;
-    map_put(listed, rb->name, listed);
+    map_put(listed, rb->src->name, listed);
     add_written(l, 0, arena_printf(l->arena, "the runbook %s", rb->name), rb->doc, 0);
     for (size_t i = 0; i < rb->nall; i++)
         if (rb->all[i]->sub)
@@ -326,8 +336,7 @@ static void compare_listings(struct arena *a, struct listing then, struct listin
 void plan_difference_add_moves(struct arena *a, const struct plan *then, const struct plan *now, struct plan_difference *d) {
     if (!then || !now)
         return;
-    const struct comparison_spec spec = {{.steps = record_steps(a, then->rb)}, {.steps = record_steps(a, now->rb)},
-                                         .rb = now->rb};
+    const struct comparison_spec spec = {{.uses = record_uses(a, then->rb)}, {.uses = record_uses(a, now->rb)}, .rb = now->rb};
     const struct differences all = record_compare(a, &spec);
     for (size_t i = 0; i < all.n; i++)
         if (all.items[i].kind == DIFFERS_ORDER && !all.items[i].step)

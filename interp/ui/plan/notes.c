@@ -34,8 +34,25 @@ static size_t add_problems(struct arena *a, const struct plan *p, struct plan_no
     return n;
 }
 
+/* Only a command before a later change runs again. */
+static size_t add_repeated_commands(struct arena *a, const struct plan *p, struct plan_note *notes) {
+    struct val *names = val_map_new(a), *pending = val_map_new(a);
+    for (const struct plan_line *l = p->lines; l && l < p->lines + p->nlines; l++) {
+        if (l->will != WILL_RUN && l->will != WILL_MAYBE)
+            continue;
+        if (!l->is_shipped && l->step->kind == STEP_COMMAND && step_tests_again(l->step, l->with))
+            val_map_set(a, pending, arena_printf(a, "'%s'", path_use(a, l->path)), val_null());
+        if (step_may_change(l->step) && val_len(pending) > val_len(names))
+            val_map_set_all(a, names, pending);
+    }
+    if (val_len(names))
+        *notes = (struct plan_note){LOOK_PLAIN, arena_printf(a, "After a break, quorate can run %s again. To prevent this, add "
+                                                                "repeatable: false.", names_text(a, names))};
+    return val_len(names) > 0;
+}
+
 size_t plan_warnings(struct arena *a, const struct plan *p, const struct plan_tree *t, struct plan_note **ret) {
-    const size_t most = val_len(t->skips) + val_len(p->warnings) + p->npost + p->nimages + 2 * most_mistakes + 3;
+    const size_t most = val_len(t->skips) + val_len(p->warnings) + p->npost + p->nimages + 2 * most_mistakes + 4;
     struct plan_note *notes = *ret = arena_array(a, struct plan_note, most);
     bool is_reliable = true; /* the predicted end is not reliable if quorate decides only during the run whether a step runs */
     size_t n = 0;
@@ -45,6 +62,7 @@ size_t plan_warnings(struct arena *a, const struct plan *p, const struct plan_tr
         notes[n++] = (struct plan_note){LOOK_WARN, arena_printf(a, "Warning: %s", p->warnings->map.pairs[i].key)};
     n += add_mistakes(a, p->mistakes, notes + n);
     n += add_problems(a, p, notes + n);
+    n += add_repeated_commands(a, p, notes + n);
     if (p->lock_warning)
         notes[n++] = (struct plan_note){LOOK_WARN, p->lock_warning};
     if (p->unchecked)

@@ -380,7 +380,7 @@ static void ask(struct asker *a, const struct question *q, answer_fn *done, void
     struct asking *k = mem_alloc(sizeof *k);
     *k = (struct asking){.ui = ui, .q = *q, .done = done, .ud = ud};
     const bool approval = !q->attest && !q->discard && !q->fact;
-    const bool has_yes = ui->yes && !q->differs;
+    const bool has_yes = decide(q->grade, false, ui->yes) == DECISION_CONTINUE;
     if (approval && (has_yes || is_approved(ui, q))) {
         loop_timer(ui->loop, 0, is_approved(ui, q) ? at_once_approved : at_once_yes, k);
         return;

@@ -1,0 +1,12 @@
+# Environment variables that tell a local program where to act, by the manual that describes them.
+# A run records their digests, and `resume` and `undo` compare them.
+kubectl(1), helm(1): [KUBECONFIG, HELM_KUBECONTEXT, HELM_NAMESPACE]
+docker(1): [DOCKER_HOST, DOCKER_CONTEXT, DOCKER_CONFIG, COMPOSE_PROJECT_NAME, COMPOSE_FILE]
+podman(1), virsh(1): [CONTAINER_HOST, CONTAINER_CONNECTION, LIBVIRT_DEFAULT_URI]
+aws help: [AWS_PROFILE, AWS_REGION, AWS_DEFAULT_REGION, AWS_ENDPOINT_URL, AWS_CONFIG_FILE]
+gcloud topic startup, az: [CLOUDSDK_CORE_PROJECT, CLOUDSDK_ACTIVE_CONFIG_NAME, AZURE_CONFIG_DIR]
+openstack(1): [OS_CLOUD, OS_AUTH_URL, OS_PROJECT_NAME]
+psql(1), postgres(1): [PGHOST, PGHOSTADDR, PGPORT, PGDATABASE, PGSERVICE, PGDATA]
+mariadb(1), etcdctl(1): [MYSQL_HOST, MYSQL_TCP_PORT, MYSQL_UNIX_PORT, ETCDCTL_ENDPOINTS]
+developer.hashicorp.com: [VAULT_ADDR, VAULT_NAMESPACE, CONSUL_HTTP_ADDR, NOMAD_ADDR, TF_WORKSPACE]
+ansible(1), restic(1), borg(1): [ANSIBLE_INVENTORY, RESTIC_REPOSITORY, BORG_REPO]
