@@ -159,9 +159,10 @@ static void check_with_shellcheck(struct checker *c, const struct step *st) {
     }
 }
 
+/* Also true for an unchanged file in a site's copy of a system. */
 static bool is_embedded(const struct source *src) {
     for (const struct embedded_file *e = embedded_files; e->name; e++)
-        if ((const char *)e->data == src->text)
+        if ((size_t)(e->end - e->data) == src->len && !memcmp(e->data, src->text, src->len))
             return true;
     return false;
 }
