@@ -299,7 +299,7 @@ static void answer(struct asker *a, const struct question *q, answer_fn *done, v
     struct answerer *an = (struct answerer *)a;
     struct answering *k = mem_alloc(sizeof *k);
     *k = (struct answering){an, q->fact ? an->happened : an->yes, q->fact, done, ud};
-    an->differing += q->differs;
+    an->differing += q->grade == GRADE_RISK;
     loop_timer(an->loop, an->after, answer_due, k);
 }
 

@@ -28,27 +28,32 @@ is_found() {
 }
 
 @test "a wrong option in a script" {
+	sampled 5
 	plant scripts/copy.sh 's/--checkpoint=fast/--checkpoint=quick/'
 	is_found 'invalid checkpoint argument' postgresql/rejoin --case copied
 }
 
 @test "a wrong leads, which is right while the cluster is healthy" {
+	sampled 5
 	plant system.yaml 's/^leads: .*/leads: value.started and not value.streaming/'
 	is_healthy
 	is_found 'resolve|two leaders' postgresql/failover --case crashes
 }
 
 @test "a wrong down" {
+	sampled 5
 	plant system.yaml 's/^down: .*/down: status == 2/'
 	is_found "to 'down'" postgresql/failover --case crashes
 }
 
 @test "a wrong user" {
+	sampled 5
 	plant restart.yaml 's/become: true/become: postgres/'
 	is_found 'Failed to stop' postgresql/restart
 }
 
 @test "a repeatable step that is not safe to repeat" {
+	sampled 5
 	plant scripts/start-server.sh 's|^unfence_service|rm "$(fence_file "$UNIT")"; &|'
 	is_found 'cannot remove' postgresql/rejoin --case stopped --crashes 1
 	says drill '^ok .*a stopped replica returns'
