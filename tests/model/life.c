@@ -206,7 +206,7 @@ static int take_up(struct arena *a, struct exec_spec *spec, const struct prepare
     const struct plan_spec planning = {.ld = prepare->ld, .bind = p.bind, .rb = p.rb, .state = p.state, .site = prepare->site,
                                        .run = prepare->run};
     struct rest rest; /* must accept the same options as the executor, and must not change what it does */
-    if (!sh->undo && !rest_plan(a, spec->run_id, &planning, p.plan, *resume, NULL, &rest, err))
+    if (!sh->undo && !rest_plan(a, spec->run_id, &planning, p.plan, *resume, &rest, err))
         return EXIT_USAGE;
     spec->plan = p.plan;
     spec->state = p.state;

@@ -90,7 +90,7 @@ static void convert_runbook(const struct conversion *c, const struct runbook *rb
     }
 }
 
-struct record record_of(struct arena *a, const struct val *data, const struct runbook *rb) {
+struct record record_of_event(struct arena *a, const struct val *data, const struct runbook *rb) {
     const struct record old = {.uses = val_get(data, "steps"), .feeds = val_get(data, "feeds")};
     if (val_is(val_get(data, "uses"), VAL_MAP) || !val_is(old.uses, VAL_MAP) || !val_len(old.uses))
         return (struct record){.uses = val_is(val_get(data, "uses"), VAL_MAP) ? val_get(data, "uses") : NULL, .feeds = old.feeds};

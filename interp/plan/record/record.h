@@ -87,7 +87,7 @@ static inline bool is_same_digest(const struct val *x, const struct val *y) {
 /* ---- old_keys.c ---- */
 
 /* Returns `uses` and `feeds` of an event of any format. rb: the present runbook. */
-struct record record_of(struct arena *a, const struct val *data, const struct runbook *rb);
+struct record record_of_event(struct arena *a, const struct val *data, const struct runbook *rb);
 /* "RUNBOOK:GROUP/ID" */
 const char *old_step_key(struct arena *a, const struct step *st);
 /* Adds the entries of the field `steps` to `all`, and returns it. */

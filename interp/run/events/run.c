@@ -71,7 +71,7 @@ static const struct val *take_vars(struct run *r, const struct event *e, struct 
 static bool on_run_started(struct run *r, const struct event *e, struct err *err) {
     EXPECT(!r->started, "the run has started already");
     r->started = e->data;
-    r->approved = record_of(r->arena, e->data, r->rb);
+    r->approved = record_of_event(r->arena, e->data, r->rb);
     r->approved.lines = record_merge(r->arena, val_get(e->data, "planned"), val_get(e->data, "shown"));
     r->uses = r->approved.uses;
     r->root.inputs = val_get(e->data, "inputs");
@@ -93,8 +93,8 @@ static const struct val *with_name(struct arena *a, const struct val *names, con
 
 static bool on_resumed(struct run *r, const struct event *e, struct err *err) {
     const struct val *more = val_get(e->data, "approved");
-    const struct record added = record_of(r->arena, more, r->rb);
-    const struct val *uses = record_of(r->arena, e->data, r->rb).uses;
+    const struct record added = record_of_event(r->arena, more, r->rb);
+    const struct val *uses = record_of_event(r->arena, e->data, r->rb).uses;
     if (added.uses)
         r->approved = (struct record){val_map_overlay(r->arena, r->approved.lines, val_get(more, "planned")), added.uses,
                                       val_map_overlay(r->arena, r->approved.feeds, added.feeds)};
