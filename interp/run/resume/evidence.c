@@ -126,13 +126,14 @@ static void judge(struct live *l) {
     if (e->failure && c->fan->step->until && !c->fan->step->secret)
         title = arena_printf(x->scratch, "%s (%s)", title, e->failure);
     const struct evaluated timeout = eval_timeout(&x->ev, passed_check_origin(c)), every = eval_every(&x->ev, passed_check_origin(c));
-    if (!e->deadline && c->item && !c->may_be_own && timeout.ok && every.ok) {
+    const bool may_wait = !c->may_be_own || now.status == CALL_UNOBSERVED; /* a missing answer says nothing about the failed step */
+    if (!e->deadline && c->item && may_wait && timeout.ok && every.ok) {
         e->deadline = now_ms(x) + timeout.value->integer;
         note_for(x, NULL, NULL, arena_printf(x->scratch, "'%s' had passed before the break, and does not hold now. quorate "
                                                             "waits for it again: %s", passed_check_path(c), title));
     }
     const int64_t left = e->deadline - now_ms(x);
-    if (e->deadline && left > 0)
+    if (e->deadline && left > 0 && may_wait)
         live_timer(l, every.ok && every.value->integer < left ? every.value->integer : left, proceed);
     else if (!x->run->stopping)
         stop_or_ask(l, c, title);
