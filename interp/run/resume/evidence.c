@@ -118,6 +118,12 @@ static void judge(struct live *l) {
     const struct evaluated now = passed_check_judge(&x->ev, c, e->outputs);
     if (!now.ok && !c->is_recent)
         warn(x, c, now);
+    if (!now.ok && !c->is_recent && x->spec->has_terminal) { /* the plan that the person has approved lacks this warning */
+        const char *text = arena_strdup(x->arena, passed_check_warning(&x->ev, c, now));
+        e->question = (struct question){.path = passed_check_path(c), .text = text};
+        after_commit(l, ask_go, &e->question);
+        return;
+    }
     if (now.ok || !c->is_recent) {
         take_next(l);
         return;

@@ -110,7 +110,8 @@ struct check_list {
 };
 
 static void add_check(struct check_list *l, struct passed_check c) {
-    if ((c.is_recent || l->has_loss) && !names_has(l->run->waived, passed_check_path(&c)))
+    const bool is_open_wait = !c.pre && !c.is_verify && c.fan->owner->status != ITEM_OVER;
+    if ((c.is_recent || is_open_wait || l->has_loss) && !names_has(l->run->waived, passed_check_path(&c)))
         *arena_push(l->arena, l->items, l->n, l->cap) = c;
 }
 

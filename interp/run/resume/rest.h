@@ -44,7 +44,7 @@ struct passed_check {
     bool may_be_own;          /* a failed attempt or an unfinished loss has begun since. They do not count as changes */
 };
 
-/* Has the checks that only warn if a loss is left. */
+/* Without a loss left, the checks that only warn are the waits and guards of the open groups. */
 size_t run_passed_checks(struct arena *a, const struct run *r, struct passed_check **ret);
 struct origin passed_check_origin(const struct passed_check *c);
 const struct expr *passed_check_condition(const struct passed_check *c);
