@@ -81,7 +81,8 @@ static const char *find_answer(struct round *o, const struct question *q) {
     const bool is_approval = !q->attest && !q->discard && !q->fact;
     const bool is_harmless = val_get_bool(o->harmless, q->path, !strcmp(q->path, "plan.changed"));
     const bool has_yes = o->repair->app->opt.yes && !o->task->is_foreign;
-    return is_approval && decide(is_harmless ? q->grade : GRADE_RISK, false, has_yes) == DECISION_CONTINUE ? "repair --yes" : NULL;
+    const enum grade grade = is_harmless ? q->grade : GRADE_RISK;
+    return is_approval && decide(grade, false, has_yes) == DECISION_CONTINUE ? "repair --yes" : NULL;
 }
 
 static void ask(struct asker *asker, const struct question *q, answer_fn *done, void *ud) {

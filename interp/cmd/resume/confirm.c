@@ -192,8 +192,8 @@ static void compare_records(struct review *v, bool is_rollback) {
         const char *text = d->kind == DIFFERS_NEW ? arena_printf(a, "'%s' is new", d->path) : difference_text(a, d);
         text = d->machine ? arena_printf(a, "%s. It now acts on %s", text, d->machine) : text;
         const char *released = d->is_feed ? NULL : arena_printf(a, "resume.edits-%.8s", digest);
-        note(v, grade, d->is_edit ? released : d->path, d->is_loss && d->is_edit ? arena_printf(a, "%s. It can destroy data", text)
-                                                                                 : text);
+        text = d->is_loss && d->is_edit ? arena_printf(a, "%s. It can destroy data", text) : text;
+        note(v, grade, d->is_edit ? released : d->path, text);
     }
 }
 

@@ -280,7 +280,8 @@ static struct difference compare_feeds(struct comparer *c, const char *use, cons
         const char *result = val_get_str(p->val, "result", NULL), *given = val_get_str(p->val, "given", NULL);
         const struct difference *source = result ? map_get(c->touched, result) : given ? map_get(c->edited, given) : NULL;
         if (source)
-            return source->name ? *source : differs(DIFFERS_SOURCE, arena_printf(c->arena, "the step '%s'", source->path), NULL, NULL);
+            return source->name ? *source
+                                : differs(DIFFERS_SOURCE, arena_printf(c->arena, "the step '%s'", source->path), NULL, NULL);
         const struct val *old = result || given ? NULL : val_get(then, p->key);
         if (old && !feed_covers(c->arena, old, p->val)) {
             const bool is_shown = feed_is_shown(old) && feed_is_shown(p->val);

@@ -58,8 +58,9 @@ static struct val *convert_step(const struct conversion *c, const struct step *s
     if (is_edited ? !has_gate || step_is_check(st) || !c->old.feeds : !has_gate && c->old.feeds)
         val_map_set(a, entry, "gate", text);
     const struct val *feeds = val_get(c->old.feeds, key);
+    const struct val *control = val_get(feeds, "control");
     if (feeds)
-        val_map_set(a, c->feeds, use, val_get(feeds, "control") ? val_map_with(a, feeds, "checks", val_get(feeds, "control")) : feeds);
+        val_map_set(a, c->feeds, use, control ? val_map_with(a, feeds, "checks", control) : feeds);
     return entry;
 }
 

@@ -50,7 +50,8 @@ const char *edits_find_begun(struct arena *a, const struct run *r, bool repeats)
             map_put(repeated, path_use(a, ((const struct fan *)it.value)->path), repeated);
     for (struct map_iter it = map_iter(r->fans); r->uses && map_next(&it);) {
         const struct fan *f = it.value;
-        if (f->status == FAN_WAITING || f->blocked || is_as_begun(a, r, f, ASPECT_TEXT) || (repeats && is_in_restart(f, restarts)))
+        if (f->status == FAN_WAITING || f->blocked || is_as_begun(a, r, f, ASPECT_TEXT) ||
+            (repeats && is_in_restart(f, restarts)))
             continue;
         if (!is_as_begun(a, r, f, ASPECT_OPENING) || (has_begun(f) && !map_get(repeated, path_use(a, f->path))))
             return f->path;

@@ -1,5 +1,5 @@
-/* A break ends old evidence. Before the next change, the checks that have passed since the last change must hold again. Older checks
- * only warn, once for each resume. They all run beside the tree of steps, so their steps keep their outputs. */
+/* A break ends old evidence. Before the next change, the checks that have passed since the last change must hold again.
+ * Older checks only warn, once for each resume. They all run beside the tree of steps, so they change no outputs. */
 #include "run/resume/rest.h"
 
 #include "run/ask/internal.h"
@@ -131,8 +131,9 @@ static void judge(struct live *l) {
     const char *title = passed_check_title(&x->ev, c);
     if (e->failure && c->fan->step->until && !c->fan->step->secret)
         title = arena_printf(x->scratch, "%s (%s)", title, e->failure);
-    const struct evaluated timeout = eval_timeout(&x->ev, passed_check_origin(c)), every = eval_every(&x->ev, passed_check_origin(c));
-    const bool may_wait = !c->may_be_own || now.status == CALL_UNOBSERVED; /* a missing answer says nothing about the failed step */
+    const struct evaluated timeout = eval_timeout(&x->ev, passed_check_origin(c));
+    const struct evaluated every = eval_every(&x->ev, passed_check_origin(c));
+    const bool may_wait = !c->may_be_own || now.status == CALL_UNOBSERVED; /* a missing answer proves nothing */
     if (!e->deadline && c->item && may_wait && timeout.ok && every.ok) {
         e->deadline = now_ms(x) + timeout.value->integer;
         note_for(x, NULL, NULL, arena_printf(x->scratch, "'%s' had passed before the break, and does not hold now. quorate "
@@ -184,8 +185,8 @@ static void try_again(struct live *l, const struct passed_check *c) {
         return;
     }
     if (!l->x->evidence->deadline)
-        note_for(l->x, "repeated", call->path, arena_printf(l->x->scratch, "'%s' runs again, because it had passed before the break",
-                                                            call->path));
+        note_for(l->x, "repeated", call->path,
+                 arena_printf(l->x->scratch, "'%s' runs again, because it had passed before the break", call->path));
     call->with = val_copy(l->x->arena, call->with);
     call->log = act_ignore_line;
     call->done = tried;

@@ -111,7 +111,9 @@ struct check_list {
 
 static void add_check(struct check_list *l, struct passed_check c) {
     const bool is_open_wait = !c.pre && !c.is_verify && c.fan->owner->status != ITEM_OVER;
-    if ((c.is_recent || is_open_wait || l->has_loss) && !names_has(l->run->waived, passed_check_path(&c)))
+    const bool gives_secret = passed_check_runs(&c) && c.fan->step->secret; /* a second login can end the first one */
+    if ((c.is_recent || ((is_open_wait || l->has_loss) && !gives_secret)) &&
+        !names_has(l->run->waived, passed_check_path(&c)))
         *arena_push(l->arena, l->items, l->n, l->cap) = c;
 }
 

@@ -154,7 +154,8 @@ static void note_checks(const struct evaluator *ev, const struct evaluator *last
     const size_t n = run_passed_checks(a, r, &all);
     for (const struct passed_check *c = all; c && c < all + n; c++) {
         const bool is_shipped = passed_check_origin(c).in->is_shipped;
-        const struct evaluated now = passed_check_is_planned(c) ? passed_check_judge(ev, c, NULL) : (struct evaluated){.ok = true};
+        const struct evaluated now = passed_check_is_planned(c) ? passed_check_judge(ev, c, NULL)
+                                                                : (struct evaluated){.ok = true};
         const char *text = NULL;
         if (c->is_recent)
             text = arena_printf(a, "'%s' (%s) had passed%s. It must hold again before the next change.", passed_check_path(c),
@@ -187,8 +188,8 @@ static void note_preconditions(const struct evaluator *ev, const struct evaluato
         if (c->is_lasting || !has_changed)
             val_list_add(a, notes, val_printf(a, "A precondition does not hold now: %s", now.message));
         else if (has_loss && (!is_shipped || plan_check_leniently(a, ev->ld, c, &last_scope).held))
-            val_list_add(a, notes, val_printf(a, "Warning: a precondition had passed, and %s now: %s The steps of this run can be "
-                                                 "the reason, so the run does not stop.",
+            val_list_add(a, notes, val_printf(a, "Warning: a precondition had passed, and %s now: %s The steps of this run "
+                                                 "can be the reason, so the run does not stop.",
                                               now.untold ? "cannot be checked" : "does not hold", with_period(a, now.message)));
     }
 }

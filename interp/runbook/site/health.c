@@ -11,7 +11,8 @@ const struct field health_fields[] = {
     {"command", F_LIST | F_TEMPLATE, false, "a program instead of the request. The entry holds if it succeeds", NULL, NULL},
     {"shell", F_STRING, false, "a script for sh -e instead of the program", NULL, NULL},
     {"script", F_STRING, false, "a script in a file beside this file instead of the program", NULL, NULL},
-    {"check", F_EXPR, false, "a further condition, true for any text or number. It reads stdout, stderr, body, status or value", NULL, NULL},
+    {"check", F_EXPR, false, "a further condition, true for any text or number. It reads stdout, stderr, body, status or value",
+     NULL, NULL},
     {"parse", F_EXPR, false, "computes `value` for `check`", NULL, NULL},
     {"needs", F_LIST, false, "the layers whose outages quorate repairs first (default: all clusters and families)", NULL, NULL},
     {"repair", F_STRING | F_LIST, false, "the runbook that quorate repair runs once, after the entry has failed for 30s. Of a "

@@ -36,7 +36,8 @@ static bool is_inner_link(struct arena *a, const char *dir) {
 static bool has_link(struct arena *a, const char *link, const char *commit) {
     char target[4096] = "";
     const char *name = strrchr(link, '/') ? strrchr(link, '/') + 1 : link;
-    const char *const cat[] = {"git", "-C", path_dir(a, link), "cat-file", "blob", arena_printf(a, "%s:./%s", commit, name), NULL};
+    const char *const cat[] = {"git", "-C", path_dir(a, link), "cat-file", "blob", arena_printf(a, "%s:./%s", commit, name),
+                               NULL};
     const char *then = git_ask_with(a, cat, NULL, 0).text;
     return then && readlink(link, target, sizeof target - 1) > 0 && !strcmp(then, target);
 }
