@@ -20,7 +20,9 @@ teardown() { lab_evidence; }
 head='requires: [swarm.quorum]\nstate: { swarm: { probe: swarm.cluster } }\nsteps:\n'
 
 # Prints the notes of the newest run that name a fact of the swarm. Such a note reports a difference from the prediction.
-differences() { last_run 'select(.type == "note" and .kind == null).text | select(contains("state.swarm"))'; }
+differences() {
+	last_run 'select(.type == "note" and .kind == null).text | select(contains("state.swarm") and (startswith("waiting") | not))'
+}
 
 runbooks() {
 	mkdir -p "$BATS_FILE_TMPDIR/home"
