@@ -283,8 +283,7 @@ function lib.settle(s, why)
   for id, m in pairs(s.managers) do
     local e, available = m.name and s.engines[m.name], lib.is_available(m)
     m.leader = m.answers and available and s.leader or nil
-    -- An unavailable manager that answers stays unreachable.
-    -- A majority that quorate cannot ask has a leader, too.
+    -- An unavailable manager that answers stays unreachable. A majority that quorate cannot ask has a leader, too.
     if available or not m.answers then m.reachability = held and (available and "reachable" or "unreachable") or "unknown" end
     if available and e and e.answers and e.node_id == id then
       e.leader = s.leader
