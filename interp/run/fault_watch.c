@@ -53,7 +53,6 @@ static void add_influence(struct arena *a, const struct run *r, const struct val
     }
     const bool declares = st->has_effect || st->change || (st->def && val_get(st->def->decl, "changes"));
     const bool is_undeclared = (is_act || is_manual) && !declares;
-    const bool repeats = st->repeatable || (st->def && !strcmp(val_get_str(st->def->decl, "on_unknown", ""), "again"));
     to->sets_result |= sets_result(a, fault, it);
     to->is_declared |= to->sets_result || changes_part(fault, st);
     to->has_stop |= it->change != NULL;
@@ -65,7 +64,7 @@ static void add_influence(struct arena *a, const struct run *r, const struct val
     to->has_failure |= is_act && it->outcome == OUT_FAILED && !is_open;
     /* A new plan sees the results of the finished actions that declare their changes. */
     const bool is_visible = st->kind == STEP_ACTION && !is_open && !is_undeclared;
-    to->has_unrepeatable |= is_manual || (is_act && !repeats && !st->until && !is_visible);
+    to->has_unrepeatable |= is_manual || (is_act && !step_repeats(st) && !st->until && !is_visible);
     to->has_no_return |= step_is_irreversible(st);
 }
 

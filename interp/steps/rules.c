@@ -12,6 +12,14 @@ bool step_is_act(const struct step *st) {
     return st->kind == STEP_ACTION || st->kind == STEP_PROBE || st->kind == STEP_COMMAND || st->kind == STEP_ASK;
 }
 
+const struct step *step_whole(const struct step *st) {
+    return st->parent && st->parent->wrapped == st ? st->parent : st;
+}
+
+bool step_repeats(const struct step *st) {
+    return st->repeatable || (st->def && !strcmp(val_get_str(st->def->decl, "on_unknown", ""), "again"));
+}
+
 bool step_is_fail(const struct step *st) {
     return st->def && !strcmp(st->def->name, "host.fail");
 }
@@ -24,7 +32,7 @@ bool step_may_change(const struct step *st) {
 }
 
 bool step_tests_again(const struct step *st, const struct val *with) {
-    const struct step *whole = st->parent && st->parent->wrapped == st ? st->parent : st;
+    const struct step *whole = step_whole(st);
     const char *method = step_is_request(st) ? val_get_str(with, "method", "GET") : "GET";
     return st->until && !st->destroys && !st->nundo && !whole->nundo && !st->has_effect && !whole->change && !st->approve &&
            !whole->approve && val_get_bool(whole->doc, "repeatable", true) && (!strcmp(method, "GET") || !strcmp(method, "HEAD"));
@@ -51,8 +59,7 @@ const struct def *step_no_return(const struct step *st) {
 }
 
 bool step_is_irreversible(const struct step *st) {
-    const bool has_undo = st->nundo || (st->parent && st->parent->wrapped == st && st->parent->nundo);
-    return step_no_return(st) || (st->destroys && !has_undo);
+    return step_no_return(st) || (st->destroys && !st->nundo && !step_whole(st)->nundo);
 }
 
 bool step_can_lose(const struct step *st) {

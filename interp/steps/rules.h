@@ -9,6 +9,10 @@ enum outcome { OUT_NONE, OUT_OK, OUT_FAILED, OUT_UNKNOWN, OUT_SKIPPED, OUT_REFUS
 enum { step_outcomes = OUT_REFUSED + 1 };
 bool outcome_is_bad(enum outcome o); /* failed, unknown or refused */
 
+/* Returns the group that the loader has put around the step for some of its keys, or else the step. */
+const struct step *step_whole(const struct step *st);
+/* Whether the step or its action promises that it can begin from any state. */
+bool step_repeats(const struct step *st);
 /* Whether the step is an act: an action, a probe, a command, or the work of a person. */
 bool step_is_act(const struct step *st);
 bool step_is_fail(const struct step *st);

@@ -384,7 +384,7 @@ void review_guards(const struct review *r, const struct runbook *rb) {
             answer->has_status_read |= !strcmp(parse->refs[i].names[0], "ok") || !strcmp(parse->refs[i].names[0], "status");
     }
     for (size_t i = 0; i < rb->nall; i++) {
-        const struct step *st = rb->all[i], *outer = st->parent && st->parent->wrapped == st ? st->parent : st;
+        const struct step *st = rb->all[i], *outer = step_whole(st);
         if ((st->kind == STEP_COMMAND || step_is_request(st)) && map_get(rb->read_steps, st->id))
             add_answer(&g, "steps", st, outer->continue_on_failure || outer->max_failures);
     }

@@ -116,7 +116,7 @@ static void review_context(const struct review *r, const struct step *st) {
     if (!inner || !st->takes_context || st->is_declared_undo || !inner->parent->takes_context)
         return;
     const struct step *owner = inner->parent;
-    const struct tmpl *context = owner->parent && owner->parent->wrapped == owner ? owner->parent->context : owner->context;
+    const struct tmpl *context = step_whole(owner)->context;
     const struct val *keys = context ? tmpl_source(context) : NULL, *node = find_node(st);
     if (node && !(find_node(owner) && val_equal(node, find_node(owner)))) /* another machine has other folders and users */
         return;

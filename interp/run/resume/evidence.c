@@ -42,10 +42,13 @@ void evidence_note_break(struct exec *x, bool is_resumed) {
 void evidence_note_suspension(struct live *l) {
     struct exec *x = l->x;
     const size_t suspensions = x->spec->runner->real ? loop_suspensions(x->spec->runner->loop) : 0;
+    l->looked &= suspensions == l->suspensions;
+    l->suspensions = suspensions;
+    if (x->evidence && x->evidence->has_begun) /* the checks begin again when they have ended */
+        return;
     if (suspensions != x->suspensions && x->turn > 1) /* an earlier one was before the first step */
         evidence_note_break(x, false);
-    l->looked &= suspensions == l->suspensions;
-    x->suspensions = l->suspensions = suspensions;
+    x->suspensions = suspensions;
 }
 
 static void proceed(struct live *l);

@@ -9,10 +9,6 @@
 
 enum { longest_try_ms = 10000 };
 
-static const struct step *whole_of(const struct step *st) {
-    return st->parent && st->parent->wrapped == st ? st->parent : st;
-}
-
 bool item_is_change(const struct item *it) {
     const struct step *st = it->fan->step;
     return step_may_change(st) || (step_is_act(st) && st->until && !step_tests_again(st, it->with));
@@ -28,7 +24,7 @@ bool run_is_repeatable(const struct run *r) {
         const struct item *it = i.value;
         if (!has_begun(it) || val_get(it->outputs, "later_loss"))
             continue;
-        const struct step *st = it->fan->step, *whole = whole_of(st);
+        const struct step *st = it->fan->step, *whole = step_whole(st);
         const bool is_harmless = item_keeps_state(it) && (st->kind == STEP_ASK || val_get_bool(whole->doc, "repeatable", false));
         if (item_may_have_changed(it) || whole->nundo || (item_is_change(it) && !is_harmless))
             return false;
@@ -61,13 +57,12 @@ static bool is_open_loss(const struct item *it) {
     return has_loss && (it->status != ITEM_OVER || outcome_is_bad(it->outcome) || it->fan->step->destroys);
 }
 
-/* The check before a step also guards its next attempt. A repeatable step promises that it can begin from any state. */
+/* The check before a step also guards its next attempt. */
 static bool has_only_failed(const struct item *it) {
     const struct step *st = it->fan->step;
-    const bool repeats = st->repeatable || (st->def && !strcmp(val_get_str(st->def->decl, "on_unknown", ""), "again"));
     const bool is_reset = it->status == ITEM_NEW || it->status == ITEM_RETRYING || (it->status == ITEM_ASKED && !it->asked_after);
     const bool has_failed = it->status == ITEM_OVER && (it->outcome == OUT_FAILED || it->outcome == OUT_SKIPPED);
-    return !repeats && st->kind != STEP_ASK && (is_reset || has_failed);
+    return !step_repeats(st) && st->kind != STEP_ASK && (is_reset || has_failed);
 }
 
 /* Returns one entry for each guard. */

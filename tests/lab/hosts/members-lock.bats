@@ -187,6 +187,19 @@ kill_run() {
 	same 'no no no' locked
 }
 
+@test "a suspended run checks the lock before its next step" {
+	local pid
+	hold_run
+	pid=$(pgrep -P "$(<"$BATS_FILE_TMPDIR/first.pid")")
+	kill -STOP "$pid"
+	each "rm -f $link /srv/db/hold"
+	sleep 16 # the next check of the lock is due, and begins in the same turn as the end of the step
+	kill -CONT "$pid"
+	quorate_end first
+	exits first 8
+	same work log
+}
+
 @test "a minority needs approval, and the lock follows a member that returns" {
 	"$lab" kill node1
 	on node3 systemctl kill -s STOP lab-sshd

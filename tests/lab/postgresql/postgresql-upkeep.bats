@@ -36,6 +36,23 @@ ends_connections='quorate ends'
 	works node2
 }
 
+@test "a site's own step finds no process of quorate under the user postgres" {
+	cat >"$desk/alone.yaml" <<-END
+		steps:
+		  - on: node2
+		    become: true
+		    stops: node2
+		    joins: node2
+		    steps:
+		      - command: [systemctl, stop, $unit]
+		      - shell: "! pgrep -a -u postgres"
+		      - command: [systemctl, start, $unit]
+	END
+	type_in 'quorate run alone.yaml'
+	exits "$screen" 0
+	works node1
+}
+
 @test "WAL that waits for the archive stops a switchover and a restart" {
 	configure node1 'archive_mode = on'
 	configure node1 "archive_command = 'false'"
