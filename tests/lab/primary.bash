@@ -88,7 +88,14 @@ survives_reboots() {
 # ---- faults
 
 # The first command prevents a clean shutdown.
-crash() { on "$1" "systemctl kill -s STOP $unit; systemctl stop --no-block $unit; systemctl kill -s KILL $unit" || true; }
+# A stop before the kill would wake the server, which can then end cleanly.
+crash() {
+	local file=/run/systemd/system/${unit%.service}.service.d/zz-crash.conf
+	on "$1" "systemctl show --property Restart $unit | grep -qx Restart=no ||
+			{ printf '[Service]\nRestart=no\n' | install -D -m 644 /dev/stdin $file; systemctl daemon-reload; }
+		systemctl kill -s KILL $unit; systemctl stop $unit
+		[ ! -e $file ] || { rm $file; systemctl daemon-reload; }" || true
+}
 
 # The lab's kernel refuses connections to a host without power, but a real host is silent.
 power_off() { "$lab" kill "$@" && "$lab" cut "$@"; }

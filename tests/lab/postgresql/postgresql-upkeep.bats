@@ -48,6 +48,7 @@ ends_connections='quorate ends'
 		      - shell: "! pgrep -a -u postgres"
 		      - command: [systemctl, start, $unit]
 	END
+	kept=$(contents node1)
 	type_in 'quorate run alone.yaml'
 	exits "$screen" 0
 	works node1
