@@ -68,6 +68,8 @@ stays_down() {
 	stays_down node1
 	type_in 'quorate diagnose'
 	says "$screen" 'position [0-9A-F]+/[0-9A-F]+'
+	says "$screen" 'diagnose .*--ignore-run'
+	type_in 'quorate diagnose --ignore-run'
 	says "$screen" 'postgresql/start'
 	type_in 'quorate run postgresql/start --input node=node1'
 	exits "$screen" 0
