@@ -46,7 +46,7 @@ on() { "$lab" on "$@"; }
 # each COMMAND: runs a shell command on all hosts, and prints the outputs in one line.
 each() {
 	local node
-	for node in $(hosts); do on "$node" "$1"; done | xargs
+	for node in $(hosts); do on "$node" "$*"; done | xargs
 }
 
 # boots: prints how often each host has started.

@@ -45,7 +45,8 @@ with() { sed -i "s|system: etcd,|& with: { $1 },|" "$QUORATE_SITE"; }
 	etcd_up 3
 	on node2 mkdir -p /var/lib/rancher/k3s/server/db/etcd
 	type_in 'quorate diagnose'
-	names "$screen" 'log of k3s'
+	says "$screen" 'k3s manages'
+	says_not "$screen" 'etcd/(start|replace|recover)'
 	on node2 rm -r /var/lib/rancher
 	lose_data node2
 	on node2 'echo "/dev/none /var/lib/etcd ext4 defaults" >/etc/fstab'
