@@ -87,7 +87,6 @@ survives_reboots() {
 
 # ---- faults
 
-# The first command prevents a clean shutdown.
 # A stop before the kill would wake the server, which can then end cleanly.
 crash() {
 	local file=/run/systemd/system/${unit%.service}.service.d/zz-crash.conf
