@@ -151,7 +151,10 @@ status_of() { cat "$BATS_FILE_TMPDIR/$1.rc"; }
 said() { cat "$BATS_FILE_TMPDIR/$1.out"; }
 
 # exits NAME STATUS: fails if the command called NAME has ended with another status. lab_evidence prints the command's output.
-exits() { [[ $(status_of "$1") = "$2" ]] || { echo "$1: wanted exit $2, got $(status_of "$1")"; return 1; }; }
+exits() {
+	[[ $(status_of "$1") != 1 || $2 = 1 ]] || restart_if_asked "$1" || return
+	[[ $(status_of "$1") = "$2" ]] || { echo "$1: wanted exit $2, got $(status_of "$1")"; return 1; }
+}
 
 # says NAME REGEX: fails if no line of the output of NAME matches. The match ignores case.
 says() { said "$1" | grep -qiE -- "$2" || { echo "$1: no line has '$2'"; return 1; }; }

@@ -66,7 +66,6 @@ runbooks() {
 @test "after a forced leave, the manager is still a member: quorate reports this and continues" {
 	rest_depends
 	quorate_as ghost run ghost.yaml --yes --accept-risk swarm.odd_voters
-	restart_if_asked ghost
 	exits ghost 0
 	names ghost swarm.odd_voters
 	differences | grep -E 'state\.swarm\.quorum\.voters[^0-9]+2[^0-9]+3'

@@ -100,7 +100,7 @@ unlock_now() {
 	names act "$work/wrong-key" 'docker swarm unlock-key -q'
 	same "$root/swarm" echo "$root"/swarm*
 	act 0 swarm.unpack "${with[@]}" "key_file=$work/unlock-key"
-	diff -r "$work/backup/swarm" "$root"/swarm.quorate-*
+	diff -r "$work/backup/swarm" "$root"/swarm.quorate-*/
 }
 
 # Prints the files and mounts that swarm.decrypt_key has created on node3.

@@ -74,7 +74,6 @@ label_of() { nodes_of "$(voice)" "select(.Description.Hostname == \"$1\") | .Spe
 	once change 200 says change 'ip address add'
 	obey change add
 	quorate_end change
-	restart_if_asked change
 	exits change 0
 	same "$(at_new_addresses node1 node2 node3)" advertised
 	same "manager pause b" label_of node2

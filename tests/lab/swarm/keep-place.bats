@@ -37,10 +37,9 @@ fail_before_join() {
 	same "" place_of "$1"
 }
 
-# restart_if_asked resumes the run of the repair.
+# After an engine has kept a network, `exits` resumes the run of the repair.
 repair() {
 	quorate_as repair repair "$@"
-	restart_if_asked repair
 	exits repair 0
 	says_not repair 'ghost'
 }

@@ -33,6 +33,13 @@ replace_leader() {
 	until_ 60 one_leader
 }
 
+# mute_raft -I|-D: the managers accept connections, but get no data. With a closed port, quorate would refuse the rebuild.
+mute_raft() {
+	for node in node1 node2 node3; do
+		"$lab" ssh $node "iptables $1 INPUT ! -i lo -p tcp --dport 2377 --tcp-flags PSH PSH -j DROP"
+	done
+}
+
 @test "a swarm whose leader keeps changing is not healthy, although all nodes are ready" {
 	replace_leader
 	replace_leader
@@ -51,9 +58,7 @@ replace_leader() {
 		echo "  node$node: { engine: 'ssh://node$node', address: 10.99.$QUORATE_LAB_NET.$node, ssh: { config: '$QUORATE_LAB/ssh_config' } }," >>"$SITE"
 	done
 	echo "  } }" >>"$SITE"
-	"$lab" sever node1 node2
-	"$lab" sever node1 node3
-	"$lab" sever node2 node3
+	mute_raft -I
 	until_ 90 no_quorum node1
 	until_ 90 no_quorum node2
 	until_ 90 no_quorum node3
@@ -61,7 +66,7 @@ replace_leader() {
 	says diagnose 'quorate plan swarm/rebuild'
 	quorate_start rebuild run swarm/rebuild --yes
 	until_ 400 has_left node3 # each look at a majority without a leader takes 25 s
-	"$lab" heal node1 node2 node3
+	mute_raft -D
 	quorate_end rebuild
 	exits rebuild 0
 	cli_shows "node1 node2 node3" "node4"

@@ -81,7 +81,6 @@ is_manager() { [[ $(raft_state "$1") = "active true" ]]; }
 	diagnoses swarm.interrupted_run
 	json_of findings 'select(.finding == "swarm.interrupted_run").evidence[]?' | grep 'iptables.*node2'
 	quorate_as resumed resume last --yes
-	restart_if_asked resumed
 	exits resumed 0
 	says resumed 'forwarding.*node2.* removed'
 	same "node2 worker active db node3 manager active edge" places
@@ -126,7 +125,6 @@ is_manager() { [[ $(raft_state "$1") = "active true" ]]; }
 	old_managers=$(said refused | tr -s ' \n' ' ' | grep -oP -m 1 -- '--attest \K[\w,:]+' | head -n 1)
 	quorate_as restore run swarm/restore --yes --input file=swarm.tgz --input "key_file=$QUORATE_LAB/unlock-key" \
 		--attest "$old_managers"
-	restart_if_asked restore
 	exits restore 0
 	same "node1 manager active node2 manager pause zone node3 manager active node4 worker active db node5 worker active" places
 	shop_works node3 node4 node5

@@ -58,7 +58,6 @@ answer() {
 	same inactive swarm_of node5 .LocalNodeState
 	says run 'node5.*quorate plan swarm/reset-node'
 	quorate_as reset run swarm/reset-node --yes --input nodes=node5
-	restart_if_asked reset
 	exits reset 0
 	same "node2 node5" eval "nodes_of node1 'select(.Spec.Role == \"worker\" and .Status.State == \"ready\") | .Description.Hostname' | sort | xargs"
 	same node5 nodes_of node1 'select(.Spec.Labels.zone == "b") | .Description.Hostname'
