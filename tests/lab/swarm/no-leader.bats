@@ -36,7 +36,7 @@ replace_leader() {
 # mute_raft -I|-D: the managers accept connections, but get no data. With a closed port, quorate would refuse the rebuild.
 mute_raft() {
 	for node in node1 node2 node3; do
-		"$lab" ssh $node "iptables $1 INPUT ! -i lo -p tcp --dport 2377 --tcp-flags PSH PSH -j DROP"
+		"$lab" ssh $node "iptables $1 INPUT ! -i lo -p tcp --dport 2377 --tcp-flags PSH PSH -j REJECT --reject-with tcp-reset"
 	done
 }
 
