@@ -36,6 +36,7 @@ left_to_runbooks() {
 		swarm.{add_labels,check_unlock_key,forget_place,forward_addresses,remove_leftovers,repair_engine,restart_engine} \
 		'swarm.force_new_cluster with '{keep_last_changes,key_file} 'swarm.leave with '{copy,rejoin} \
 		'swarm.remove_node with place' 'swarm.demote with rejoin' \
+		'swarm.start_engine with old_address' 'swarm.unpack with '{data_path_addr,made,old_address} \
 		'swarm.demote fewest' # it needs one of two optional inputs
 }
 

@@ -48,6 +48,7 @@ loads_page() {
 		docker_on node1 exec "$(page_task node1)" busybox timeout 5 busybox wget -qO /dev/null "$address/busybox"
 }
 is_ingress_unused() { ! for node in node1 node2 node3; do docker_on $node ps -qf network=ingress; done | grep .; }
+is_ingress_peer() { docker_on node1 network inspect -f '{{.Peers}}' ingress | grep -F "$QUORATE_LAB_NET.${1#node}}"; }
 lacks_ingress() { ! docker_on "$1" network ls | grep ingress; }
 
 # approve NAME [OPTION...]: runs `repair` with the approval that the run NAME has printed.
@@ -130,6 +131,13 @@ approve() { quorate_as approved repair --approve "$(said "$1" | grep -om 1 'swar
 	docker_on node1 network create -d overlay --ingress --opt com.docker.network.driver.mtu=1400 ingress
 	docker_on node1 service update -d --publish-add 8080:80 front
 	until_ 90 loads_page
+	for node in node2 node3; do
+		until_ 20 is_ingress_peer $node && continue
+		echo "# $node has not joined the new ingress network, and is restarted" >&3
+		until_ 90 eval "! is_healthy && says healthy 'swarm/restart.*$node'"
+		quorate_as restart run swarm/restart --input nodes=$node --yes
+		exits restart 0
+	done
 	until_ 90 is_healthy
 	says_not healthy 'large packets|traffic'
 }
