@@ -3,6 +3,7 @@
 #include "plan/saved.h"
 #include "runbook/command.h"
 #include "steps/rules.h"
+#include "value/redacted.h"
 
 #include <string.h>
 
@@ -232,7 +233,7 @@ static void compare_lines(struct comparer *c) {
         if (!s)
             map_put(c->lines, key, s = arena_new_of(a, struct step_lines));
         s->is_open |= plan_has_unknown(p->val) || strstr(p->key, "[?]") || entry_will(p->val, WILL_ELSE) || !old ||
-                      plan_has_unknown(old->val) || !entry_may_run(p->val) ||
+                      plan_has_unknown(old->val) || !entry_may_run(p->val) || is_masked(p->val) ||
                       (val_get(p->val, "with") && !val_get(old->val, "with"));
         if (d.kind && (!s->first.kind || (d.machine && !s->first.machine)))
             s->first = d;

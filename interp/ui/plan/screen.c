@@ -27,6 +27,8 @@ const char *names_text(struct arena *a, const struct val *map) {
 
 const char *duration_text(struct arena *a, int64_t ms) {
     const long long s = (ms + 500) / 1000, h = s / 3600, m = s / 60 % 60;
+    if (!s && ms > 0)
+        return arena_printf(a, "%lld ms", (long long)ms);
     if (s < 60)
         return arena_printf(a, "%lld s", s);
     if (h)
