@@ -49,9 +49,8 @@ preconditions:
   - id: no-autolock
     check: swarm.autolock_state(state.swarm, inputs.survivor, inputs.autolock) ~= "on"
     message: >-
-      The swarm is autolocked, so quorate cannot force a new cluster. Restart the engines of the
-      managers, and unlock them. If they still elect no leader, restore their swarm folders from
-      backups.
+      The swarm is autolocked, so quorate cannot force a new cluster. Restart a manager only if you
+      have the unlock key. If the managers elect no leader after that, use swarm/restore.
   - id: autolock-known
     check: swarm.autolock_state(state.swarm, inputs.survivor, inputs.autolock) ~= "unknown"
     message: quorate cannot find out on ${{ inputs.survivor }} whether the swarm is autolocked.

@@ -92,7 +92,9 @@ replacement.obstacle_to_replacing = func {
     for name, m in pairs(u.managers) do
       if m.answers and not swarm_manager(s, name) then
         return name .. " is not a manager of the swarm, but still has UCP's databases. If the databases remain after a few minutes, restart the " ..
-          "engine of " .. name .. ". If they still remain, switch this machine off"
+          "engine of " .. name .. ". If they still remain" ..
+          (ucp.other_managers_problem(u, s, list{ name }) == "" and ", switch this machine off" or
+            ", first repair the other managers")
       end
     end
     local problem = ucp.other_managers_problem(u, s, names)

@@ -12,7 +12,8 @@ sentences.describe_leftovers = func {
   call = function(u, s, node)
     return "These machines are not in a swarm, but have containers or volumes of UCP: " ..
       table.concat(ucp.unreachable_leftovers(u, s), ", ") .. ". Uninstalling UCP does not reach these machines." ..
-      (swarm.has_quorum(s) and "" or " First create a swarm on " .. node .. " (docker swarm init), and plan again.")
+      (ucp.has_any_swarm(s) and "" or " First create a swarm on " .. node .. " (docker swarm init), and plan again." ..
+        library "swarm/leaderless".warn_of_new_swarm(s))
   end,
 }
 

@@ -442,7 +442,7 @@ test("a node that has joined without its labels or availability gets them withou
   same("node1 /nodes/id2/update?version=7 b pause", asked)
   for _, refused in ipairs{ { { node = "node2", role = "manager" }, "manager" }, { with, "worker" } } do
     said, asked = join_again(refused[1], refused[2])
-    assert(said:find("Make it leave that swarm first", 1, true), said)
+    assert(said:find("swarm/reset-node", 1, true), said)
     same("", asked)
   end
 end)

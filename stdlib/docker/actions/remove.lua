@@ -8,6 +8,7 @@ return action {
                container = { type = "string", required = true, description = "name or ID of the container" },
                force = { type = "boolean", default = false, description = "remove the container even if it runs" } },
   outputs  = { removed = { type = "boolean", description = "true if the step removed the container, false if the container did not exist" } },
+  destroys = "the container, with its files and its anonymous volumes",
   on_unknown = "again",
 
   run = function(ctx, with)

@@ -42,7 +42,8 @@ return action {
                on = { type = "node", description = "node on which the tool runs; default: the node of the replica" } },
   changes  = { "dtr" },
   targets  = { "replica" },
-  destroys = "the membership of every other replica, and the data that only those replicas have",
+  destroys = "the membership of every other replica, and the data that only those replicas have. " ..
+    "With prune, also their volumes and images",
   no_return = true,
   on_unknown = "check",
   membership = "dtr",

@@ -35,7 +35,7 @@ return action {
   },
   changes  = { "swarm" },
   targets  = { "node" },
-  destroys = "the running containers of the node",
+  destroys = "the running containers of the node, and the anonymous volumes of its tasks",
   losses   = { { text = "the running containers of ${node}" } },
   on_unknown = "again",
   membership = "swarm",

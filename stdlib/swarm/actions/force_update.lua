@@ -21,8 +21,8 @@ return action {
                patience = { type = "duration", default = "10m", description = "how long the rolling update may take" } },
   changes  = { "swarm" },
   targets  = { "service" },
-  destroys = "the running tasks of the service, which are replaced by new tasks: its clients may be disrupted",
-  losses   = { { text = "the running tasks of ${service}, which new tasks replace" } },
+  destroys = "the running tasks of the service with their anonymous volumes. New tasks replace them, which can disrupt clients",
+  losses   = { { text = "the running tasks of ${service} with their anonymous volumes" } },
   on_unknown = "check",
 
   before = function(state, with)

@@ -274,7 +274,8 @@ return action {
     if not answer.ok then return lib.fail(ctx, node, "GET /info", answer) end
     if (info.LocalNodeState or "inactive") ~= "inactive" then
       if complete_join(ctx, with, info) then return { node_id = info.NodeID } end
-      return ctx.fail(node .. ": it is in a swarm already ('" .. info.LocalNodeState .. "'). Make it leave that swarm first")
+      return ctx.fail(node .. ": it is in a swarm already ('" .. info.LocalNodeState .. "'). To take it out of that " ..
+        "swarm: " .. suggest{ runbook = "swarm/reset-node", inputs = { nodes = node } })
     end
     if swarm.read_engine_files(ctx, node, answer.body).swarm_dir == "present" then
       return ctx.fail(node .. ": its engine is inactive, but there is swarm state in " .. answer.body.DockerRootDir ..

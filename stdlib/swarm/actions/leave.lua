@@ -126,7 +126,7 @@ return action {
                addresses = { type = "map", description = "former {listen_addr, data_path_addr} of the node, as far as quorate could read them" } },
   changes  = { "swarm" },
   targets  = { "node", "node_id" },
-  destroys = "the node's swarm state and identity",
+  destroys = "the node's swarm state and identity, and the anonymous volumes of its tasks",
   losses   = { { text = "the swarm state and the node ID of ${node}" } },
   leaves   = "on ${node}: ${saved}, its old swarm folder. It contains keys, so delete it when you do not need it any more",
   on_unknown = "check",
@@ -192,7 +192,7 @@ return action {
     local id = its.NodeID or ""
     if (its.LocalNodeState or "inactive") == "inactive" then return { node_id = with.node_id or "", addresses = {} } end
     if its.LocalNodeState == "locked" and not with.locked then
-      return ctx.fail(node .. ": its engine is locked. Unlock it (docker swarm unlock), and then make it leave")
+      return ctx.fail(node .. ": its engine is locked. Unlock it (docker swarm unlock), and repeat this step")
     end
     -- An engine with an error may report neither its node ID nor its role (Info in https://github.com/moby/moby/blob/master/daemon/cluster/swarm.go). This
     -- engine could be a manager, so it leaves only if another manager has the state of the swarm.

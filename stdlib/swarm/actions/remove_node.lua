@@ -106,7 +106,7 @@ return action {
       return ctx.fail(via .. ": quorate could not find out whether node " .. name .. " (" .. id .. ") is down (" .. why .. "), so its record stays")
     elseif not down then
       return ctx.fail(via .. ": node " .. name .. " (" .. id .. ") is '" .. tostring(state) ..
-        "' in the swarm after 60 s, so it may still run. Make its engine leave the swarm first")
+        "' in the swarm after 60 s, so it may still run. Run " .. suggest("diagnose"))
     end
     local place = with.place and places.for_removal(last_probe.get(), with, places.read_record(record))
     if place then places.store(ctx, engine, with.name, place, record) end

@@ -58,7 +58,7 @@ return action {
   },
   changes  = { "swarm" },
   targets  = { "node" },
-  destroys = "the running containers of the node. The swarm replaces the tasks of services",
+  destroys = "the running containers of the node, and the anonymous volumes of its tasks. The swarm replaces the tasks",
   losses   = { { text = "the running containers of ${node}" } },
   on_unknown = "again",
   membership = "swarm",

@@ -23,6 +23,13 @@ return action {
     return n and n.availability == with.availability and {} or false
   end,
 
+  preview = function(ctx, with)
+    local task_data, record = library "swarm/task_data", ((library "swarm/last_probe".get() or {}).nodes or {})[with.node_id]
+    local node = with.availability == "drain" and record and record.name
+    local loss = node and task_data.describe_volumes(task_data.read(ctx, node))
+    return { text = loss and list{ loss } or nil }
+  end,
+
   run = function(ctx, with)
     local via, engine = lib.spokesman(ctx)
     lib.update_node(ctx, via, engine, with.node_id, function(spec)

@@ -78,7 +78,7 @@ return action {
                autolock = { type = "boolean", description = "whether the swarm is autolocked" } },
   changes  = { "swarm" },
   targets  = { "node" },
-  destroys = "the running containers of the node, but no data. Tasks of services may be started elsewhere",
+  destroys = "the running containers of the node, and the anonymous volumes of its tasks. Tasks of services may be started elsewhere",
   losses   = { { text = "the running containers of ${node}" } },
   on_unknown = "check",
   membership = "swarm",
@@ -115,11 +115,13 @@ return action {
 
   programs = function(_, with) return control.programs(with.node, with.command, with.start_command) end,
 
-  preview = function(_, with)
+  preview = function(ctx, with)
+    local task_data = library "swarm/task_data"
+    local loss = task_data.describe_volumes(task_data.read(ctx, with.node))
     local edit = ((library "swarm/last_probe".engine(with.node) or {}).leftovers or {}).log
     return { missing = edit == "unread" and "The engine of " .. with.node .. " would start with a Raft log that an " ..
       "interrupted run has edited. First run: " .. suggest{ runbook = "swarm/remove-leftovers" } or
-      startup.stop_refusal(with.node) }
+      startup.stop_refusal(with.node), text = loss and list{ loss } or nil }
   end,
 
   run = function(ctx, with)

@@ -72,7 +72,8 @@ findings.clones = finding {
     local r = list{}
     for id, names in pairs(state.swarm.clones or {}) do
       r[#r + 1] = { what = names_text(names) .. " have the same node ID, so they are copies of one machine", evidence = list{ "node ID " .. id },
-                    advice = "Only one of " .. names_text(names) .. " can be in the swarm. Switch off the other machines" }
+                    advice = "Only one of " .. names_text(names) .. " can be in the swarm. Keep the one whose " ..
+                      "address the other nodes use (docker node inspect), and switch off the others" }
     end
     return r
   end,
@@ -389,7 +390,8 @@ findings.manager_unavailable = finding {
       evidence[#evidence + 1] = counts[1]
       local what = plural(#silent, "The manager " .. names .. " is", "The managers " .. names .. " are") .. " not available"
       local unmask = #silent == 1 and startup.way_back_from_mask(silent[1].name, s.engines[silent[1].name])
-      local advice = unmask or "If you can, start " .. names
+      local unsafe = find(silent, function(x) return startup.danger(s, x.name) end)
+      local advice = unsafe and startup.danger(s, unsafe.name) or unmask or "If you can, start " .. names
       r[#r + 1] = repairs.with_replacement(s, { what = what, evidence = evidence, advice = advice })
     end
     return r

@@ -22,7 +22,9 @@ local function silent_managers(s)
   local is_open = next(s.managers) == nil or any(s.managers, function(member) return not member.name end)
   local named = {}
   for _, member in pairs(s.managers) do named[member.name or ""] = true end
-  return keys(filter(s.engines, function(e, name) return not e.answers and (is_open or named[name]) end))
+  return keys(filter(s.engines, function(e, name)
+    return not e.answers and (is_open or named[name]) and not library "swarm/startup".danger(s, name)
+  end))
 end
 
 m.node_with_unreadable_log = func {

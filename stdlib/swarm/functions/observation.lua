@@ -231,7 +231,7 @@ observation.quorum_problem = func {
     end
     if s.quorum.voters == 0 then
       return "quorate found no manager of a swarm (" .. tostring(s.quorum.why) .. "). " .. (leaderless.stored_state_advice(s) or
-        "Start the engine of a manager, use swarm/restore with a backup, or create a swarm (docker swarm init)")
+        "Run " .. suggest("diagnose") .. ", which names the ways to start, restore or replace the swarm")
     end
     local text, obstacle = "The swarm has no quorum (" .. tostring(s.quorum.why) .. "). ", swarm.obstacle_to_forcing(s)
     if obstacle ~= "" then return text .. obstacle end
@@ -239,7 +239,7 @@ observation.quorum_problem = func {
       return text .. leaderless.missing_advice(s) .. ". Then run " .. suggest("diagnose")
     end
     if #swarm.survivors(s) > 0 then return text .. "Use swarm/recover-quorum" end
-    return text .. "Start the engine of one of its managers, or use swarm/restore with a backup"
+    return text .. "Use swarm/start for one of its managers, or swarm/restore with a backup"
   end,
 }
 

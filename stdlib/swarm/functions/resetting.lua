@@ -95,7 +95,8 @@ resetting.obstacle_to_reset = func {
         return name .. " has no engine in the site. Add its engine to the site file"
       elseif not e.answers then
         return name .. " " .. lib.no_report(e) ..
-          (e.refuses and ". Give quorate access to its engine" or ". Start its engine first")
+          (e.refuses and ". Give quorate access to its engine" or
+            ". " .. (library "swarm/startup".danger(s, name) or "Start its engine first"))
       elseif swarm.is_leader(s, name) then
         return name .. " leads the swarm, so quorate does not clear its state. If the other managers have a majority " ..
           "without it, restart its engine. Wait until they have elected a new leader, and plan again"

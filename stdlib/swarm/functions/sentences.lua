@@ -44,8 +44,8 @@ sentences.describe_too_few_managers = func {
   summary = "describe_too_few_managers(swarm, wanted, attested) → sentences for a recovery that ends with too few managers. " ..
     "They include advice_for_managers, and say that the attested machines must stay off",
   call = function(s, wanted, attested)
-    local keep_off = " Keep " .. table.concat(attested, ", ") .. " switched off until you have deleted their swarm data " ..
-      "(/var/lib/docker/swarm). With this data, they could form a second swarm."
+    local keep_off = " Keep " .. table.concat(attested, ", ") .. " switched off until you have renamed the folder swarm in " ..
+      "their Docker data root. With this data, they could form a second swarm."
     return "The swarm has only " .. s.quorum.voters .. " of " .. wanted .. " managers." ..
       swarm.advice_for_managers(s, wanted) .. (#attested > 0 and keep_off or "")
   end,

@@ -125,7 +125,8 @@ function lib.majority_advice(s, names)
     "Repair the network between " .. text.names(places) ..
       ", and check that no firewall closes these ports. If the network works, look for another cause in the logs of their engines: " ..
     "different lists of members, a full or slow disk, or certificates that the managers refuse. " ..
-    (#causes > 0 and table.concat(causes, ". ") .. ". " or "") .. "Then restart the engines, one at a time"
+    (#causes > 0 and table.concat(causes, ". ") .. ". " or "") .. "Then restart the engines, one at a time" ..
+    (swarm.autolock_state(s, names[1]) == "off" and "" or ". If the swarm is autolocked, do this only with its unlock key")
 end
 
 -- Whether the URLs of these managers suggest new addresses that quorate can neither prove nor rule out.
@@ -162,6 +163,9 @@ function lib.stored_state_advice(s)
   local owners = keys(filter(s.engines, function(e)
     return has_log(e) or e.local_state ~= "inactive" and e.node_id ~= nil and (e.members or {})[e.node_id] ~= nil
   end))
+  for _, name in ipairs(owners) do
+    if startup.danger(s, name) then return startup.danger(s, name) end
+  end
   if #owners > 0 then
     return text.few_names(owners) .. text.plural(#owners, " has", " have") .. " the state of a manager, so the swarm is " ..
       "not lost. Look for the cause in journalctl -u docker, repair it, and restart the engine"
@@ -170,6 +174,13 @@ function lib.stored_state_advice(s)
   local root = e and (e.root_dir or e.startup.root)
   return e and name .. " has a copy of a manager's state. To make a backup of it, run there: tar -czf swarm.tgz -C " ..
     text.shell_word(root) .. " " .. text.shell_word(e.stored_logs[#e.stored_logs])
+end
+
+-- `docker swarm init` deletes the swarm folder of its machine, and a manager that returns later forms a second swarm.
+function lib.warn_of_new_swarm(s)
+  local unread = keys(filter(s.engines, function(e) return e.answers and e.swarm_dir ~= "empty" end))
+  return (unread[1] and " A new swarm deletes the swarm folder of its machine, so first copy this folder." or "") ..
+    (all(s.engines, "answers") and "" or " With a new swarm, the old managers must stay off.")
 end
 
 -- The advice and the fix for a swarm without an intact manager. Also returns a text that describes the backup, or nil.
@@ -200,7 +211,7 @@ function lib.restore_advice(state, now)
     local stored = #unloaded == 0 and lib.stored_state_advice(s)
     if #unloaded == 0 then
       first[#first + 1] = stored and stored .. "." or
-        "If no manager can start and you have no backup, you need a new swarm (docker swarm init)."
+        "If no manager can start and you have no backup, you need a new swarm (docker swarm init)." .. lib.warn_of_new_swarm(s)
     end
     return { text = table.concat(first, ". "),
              fix = list{ { advice = "If you have a backup", runbook = "swarm/restore", inputs = { file = "FILE" } } } }

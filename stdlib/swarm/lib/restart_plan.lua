@@ -22,7 +22,11 @@ end
 -- Replaces the advice to restart an engine by the runbook, if quorate can use it. `rest`: a sentence that must stay, or nil.
 function lib.replace_advice(found, s, name, rest)
   local fix = lib.fix(s, list{ name })
-  if not fix then return found end
+  if not fix then
+    found.evidence[#found.evidence + 1] = lib.interrupts_quorum(s, name) and
+      "During a restart of " .. name .. ", the swarm has no quorum. With autolock, it then needs the unlock key" or nil
+    return found
+  end
   found.advice, found.fix, found.evidence[#found.evidence + 1] = nil, fix, rest
   return found
 end
@@ -54,11 +58,6 @@ function lib.refusal(s, name)
   if not lib.has_shell(e) then return "For a restart, quorate needs a root shell and the program ip on " .. name end
   if e.local_state == "locked" or e.local_state == "inactive" and not is_outside(e) then return name .. " is " .. e.local_state end
   if not swarm.has_quorum(s) then return swarm.quorum_problem(s) end
-  local services, why = seen(s, "services")
-  if not services then
-    return "quorate cannot read the services (" .. tostring(why or "no answer") .. "), so it cannot keep their tasks at their " ..
-      "volumes. Repair this cause, or check the volumes yourself, and restart the engine of " .. name .. " by hand"
-  end
   if e.node_id and not s.nodes[e.node_id] then return "The swarm has no record of " .. name end
   if e.key_decrypted or (e.leftovers or {}).log == "unread" then
     return "An interrupted run has changed files of " .. name .. ". First run: " .. suggest{ runbook = "swarm/remove-leftovers" }
@@ -66,7 +65,12 @@ function lib.refusal(s, name)
   if lib.interrupts_quorum(s, name) and s.quorum.answering < s.quorum.voters then
     return "Without " .. name .. ", the swarm would lose its quorum. Start or replace the missing managers first"
   end
-  return startup.stop_refusal(name, e)
+  if startup.stop_refusal(name, e) then return startup.stop_refusal(name, e) end
+  local services, why = seen(s, "services")
+  if not services then
+    return "quorate cannot read the services (" .. tostring(why or "no answer") .. "), so it cannot keep their tasks at their " ..
+      "volumes. Repair this cause, or check the volumes yourself, and restart the engine of " .. name .. " by hand"
+  end
 end
 
 function lib.describe_move(s, service)

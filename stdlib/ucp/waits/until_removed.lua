@@ -6,5 +6,5 @@ return wait {
   every = "3s",
   timeout = "2m",
   message = "Waiting until no part of UCP is left (${{ ucp.picture(state.ucp) }}). " ..
-    "If parts remain, remove the services, containers and volumes ucp-* by hand.",
+    "To list the volumes that remain: docker volume ls --filter name=ucp-",
 }
