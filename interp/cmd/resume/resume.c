@@ -68,9 +68,8 @@ static bool can_go_on(struct app *c, const struct taken *t) {
         diag_hint(c->err, d, is_undone ? "the run was rolled back, so it has no more steps to do"
                                  : "the run has no more steps to do. %s rolls it back, if its runbook has 'undo' steps", undo);
     else if (was_rolled_back(t))
-        diag_hint(c->err, d, "remove the cause, then continue the rollback: %s. Or mark the failed step: %s --skip STEP "
-                             "--because WHY. If the rollback has reached its end, do the work of this step by hand", undo,
-                  suggest(c->arena, "resume", t->id, NULL));
+        diag_hint(c->err, d, "remove the cause, then continue the rollback: %s. Or call resume with --skip STEP "
+                             "--because WHY. If the rollback has reached its end, do the work of this step by hand", undo);
     else if (status == EXIT_POSTCONDITION && !val_get(last->data, "step"))
         diag_hint(c->err, d, "the run has no more steps to do, so make a new plan");
     else if (status == EXIT_MOVED)
