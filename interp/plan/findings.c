@@ -192,6 +192,7 @@ static bool add_entry(struct look *k, const struct def *d, const char *layer, co
     f.is_cause = val_get_bool(d->decl, "is_cause", false);
     f.is_choice = val_get_bool(d->decl, "is_choice", false);
     f.only_before_loss = val_get_bool(v, "only_before_loss", false);
+    f.is_lasting = val_get_bool(v, "is_lasting", false);
     f.awaits = val_get_str(val_get(v, "wait"), "text", NULL);
     f.patience_ms = duration_or(val_get_str(val_get(v, "wait"), "timeout", NULL), 0);
     const struct val *advice = val_get(v, "advice");
@@ -207,7 +208,8 @@ static bool add_entry(struct look *k, const struct def *d, const char *layer, co
     if (first_try) {
         struct finding *own = arena_new_of(k->arena, struct finding);
         *own = (struct finding){.evidence = val_get(first_try, "evidence"),
-                                .advice.text = val_get_str(first_try, "advice", NULL)};
+                                .advice.text = val_get_str(first_try, "advice", NULL),
+                                .only_before_loss = val_get_bool(first_try, "only_before_loss", false)};
         if (!take_fixes(k, val_get(first_try, "fix"), d, &own->fixes) ||
             !take_fixes(k, val_get(first_try, "alternatives"), d, &own->alternatives))
             return false;

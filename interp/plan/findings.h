@@ -22,7 +22,7 @@ struct finding {
     bool is_cause;            /* other faults of the layer can be its symptoms */
     bool is_outage;           /* a fault of this layer stops its work. false: the layer has only lost redundancy */
     bool is_application;      /* the layer is an entry of `health` */
-    bool is_choice, only_before_loss; /* see quorate doc finding */
+    bool is_choice, only_before_loss, is_lasting; /* see quorate doc finding */
     const struct map *needs;  /* keys: the layers that `layer` depends on */
     const char *what;
     const struct val *evidence; /* a list of texts, or NULL */

@@ -21,7 +21,7 @@ preconditions:
   - id: has-member
     check: count(vars.moved) > 0
     message: >-
-      No running member has a new address. Write the new URLs into its settings, and start it.
+      No running member has a new address. Put the new URLs into its settings, and run etcd/start.
   - id: same-cluster
     check: etcd.are_listed(cluster, vars.moved)
     message: A member with a new address is not in the list of ${{ cluster.leader }}. Run diagnose.

@@ -71,7 +71,7 @@ faults:
   - if: value.read_only
     message: The disk of etcd is read-only
     causes: The kernel has seen errors of the disk, or the mount has the option ro.
-    remedy: Read dmesg, repair the file system, and mount it for writing. Then start the member.
+    remedy: Read dmesg, repair the file system, and mount it for writing. Then run etcd/start.
   - if: value.no_inodes
     message: The disk of etcd has no free inodes
     causes: Another program has created very many files on this disk.

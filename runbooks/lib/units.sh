@@ -48,6 +48,16 @@ rank_units_by_use() (
 # unit_facts UNIT NAME[,NAME…]: prints a line NAME=VALUE for each property. Times are in UTC.
 unit_facts() { TZ=UTC systemctl show --property "$2" "${1%.service}.service"; }
 
+# has_start_failed UNIT: whether the unit has failed, and its last start has not finished or has lasted less than 5 s. A
+# signal is a crash.
+has_start_failed() {
+  q_times=InactiveExitTimestampMonotonic,ActiveEnterTimestampMonotonic,ActiveExitTimestampMonotonic
+  unit_facts "$1" "Result,ExecMainCode,$q_times" | awk -F = '
+    { sub(/TimestampMonotonic/, ""); is[$1] = $2 }
+    END { exit !(is["Result"] ~ /^(exit-code|protocol|timeout)$/ && (is["ActiveEnter"] + 0 < is["InactiveExit"] + 0 ||
+      is["Result"] == "exit-code" && is["ExecMainCode"] == 1 && is["ActiveExit"] - is["ActiveEnter"] < 5e6)) }'
+}
+
 # print_journal UNIT LINES: prints the last lines of the unit's journal, or nothing if this takes more than 2 seconds.
 print_journal() {
   timeout 2 journalctl --quiet --no-pager --output cat --lines "$2" --unit "${1%.service}.service" 2>/dev/null || true

@@ -13,6 +13,12 @@ vars:
   login: ${{ postgresql.login(cluster, inputs.node, inputs.primary, cluster.with.login) }}
   env: ${{ postgresql.link_env(cluster, inputs.node, inputs.primary, site) }}
   source: ${{ postgresql.env(cluster, inputs.primary) }}
+preconditions:
+  - id: declared
+    check: inputs.old_data == "keep" or postgresql.may_lose_data(cluster, inputs.node, run)
+    message: >-
+      This can delete the old data of ${{ inputs.node }}. Use it in a group with 'joins', which
+      measures this loss, or add --discard ${{ inputs.node }}.
 steps:
   - id: login
     title: Read the replication login on ${{ vars.login.owner }}

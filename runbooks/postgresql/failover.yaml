@@ -38,8 +38,8 @@ preconditions:
     message: >-
       PostgreSQL is down on ${{ inputs.new }}. ${{ vars.fix.runbook and
       "Another member can have replaced it, so do not start it by hand." or
-      "If it has the newest data, start it there. Otherwise, choose a running replica with " ..
-      "--input new=NODE." }}
+      "If it has the newest data, run postgresql/start. Otherwise, choose a running replica " ..
+      "with --input new=NODE." }}
     fix: ${{ vars.fix }}
   - id: address
     check: not inputs.new or site.nodes[inputs.new].address ~= nil
@@ -55,7 +55,7 @@ preconditions:
     severity: warning
     message: >-
       The logical slot ${{ table.concat(vars.slots, ", ") }} stays behind on ${{ vars.old }}, so its
-      subscriber needs a new copy. To keep it, start ${{ vars.old }} instead.
+      subscriber needs a new copy. To keep it, run postgresql/start instead.
   - id: subscribers
     check: vars.old ~= false or not vars.new.is_logical or count(vars.new.synced_slots or {}) > 0
     severity: warning
@@ -84,7 +84,7 @@ steps:
     manual: >-
       Decide to fail over without the last WAL of ${{ item }}, which can have acknowledged commits.
       quorate cannot read it: ${{ postgresql.facts(cluster, item).wal_error or "" }}. To keep these
-      commits, correct this and begin a new failover, or start ${{ item }} instead
+      commits, correct this and begin a new failover, or run postgresql/start instead
     effect: {}
 
   - id: fence

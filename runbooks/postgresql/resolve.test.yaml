@@ -87,3 +87,27 @@ cases:
     set: *members
     inputs: { primary: db3 }
     expect: { verdict: refused, check: address }
+
+  - name: a replica replaces a primary that is a new installation
+    inputs: { primary: db2 }
+    set: &reinstalled
+      cluster.members.db1: { role: leading, position: 90, history: new }
+      cluster.members.db2: { role: alone, position: 900, history: first }
+      cluster.members.db3: { role: alone, position: 900, history: first }
+      cluster.members.db1.value: { env: *env, database: "8" }
+      cluster.members.db2.value: &old { has_login: true, env: *env, database: "7" }
+      cluster.members.db3.value: *old
+    discard: [db1]
+    expect: { state: [cluster.leader == "db2", "#cluster.following == 2"] }
+
+  - name: the tables of a new installation need --discard
+    inputs: { primary: db2 }
+    set: *reinstalled
+    expect: { exit: 5, message: another database }
+
+  - name: after a failure, the new installation stays fenced
+    inputs: { primary: db2 }
+    set: *reinstalled
+    discard: [db1]
+    fail_each: [promote.promote, "promote.replicas.follow[db3].write"]
+    expect: { exit: 1, state: 'contains(cluster.fenced, "db1")' }

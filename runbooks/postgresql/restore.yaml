@@ -119,7 +119,7 @@ preconditions:
       contains(run.discarded, inputs.node)
     message: >-
       The disk of ${{ inputs.node }} is full, but its data and its WAL are readable. Free space or
-      enlarge the disk, and start the server. Never delete files in pg_wal.
+      enlarge the disk, and run diagnose. Never delete files in pg_wal.
 steps:
   # Each member with data goes back in time, so each needs --discard. The plan asks for it, unless
   # the side copy can measure the loss first.

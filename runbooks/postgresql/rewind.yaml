@@ -9,6 +9,12 @@ inputs:
 vars:
   login: ${{ postgresql.login(cluster, inputs.node, inputs.primary, cluster.with.login) }}
   env: ${{ postgresql.link_env(cluster, inputs.node, inputs.primary, site) }}
+preconditions:
+  - id: declared
+    check: postgresql.may_lose_data(cluster, inputs.node, run)
+    message: >-
+      This deletes the commits on ${{ inputs.node }} that ${{ inputs.primary }} lacks. Use it in a
+      group with 'joins', which measures this loss, or add --discard ${{ inputs.node }}.
 steps:
   - id: login
     title: Read the replication login on ${{ vars.login.owner }}

@@ -73,3 +73,12 @@ cases:
   - name: without a primary, there is no work to test
     happen: { answer: { cluster.members.db1.role: alone } }
     expect: { order: [answer], never: [commits] }
+
+  - name: after a promotion by hand, the old primary needs a fence first
+    inputs: { node: db2 }
+    set:
+      cluster.members.db1.value: &stopped
+        { starts_as: primary, started_by: postgresql/start, env: { UNIT: u } }
+      cluster.members.db2: { role: down, position: 600, history: second, forks: { first: 500 } }
+      cluster.members.db2.value: *stopped
+    expect: { verdict: refused, check: no-stopped-rival, fix: { runbook: postgresql/reinstate } }

@@ -12,6 +12,7 @@ vars:
   member: ${{ postgresql.facts(cluster, inputs.node) }}
   is_primary: ${{ vars.member.starts_as == "primary" }}
   replicas: ${{ postgresql.undelayed(cluster, cluster.alone) }}
+  rival: ${{ postgresql.find_stopped_rival(cluster, inputs.node) }}
 preconditions:
   - id: choice
     check: vars.member.env ~= nil
@@ -34,6 +35,13 @@ preconditions:
     message: >-
       Another member was promoted, or quorate cannot exclude this, because it cannot read the data
       of each member. So ${{ inputs.node }} could become a second primary. Run diagnose.
+  - id: no-stopped-rival
+    check: vars.rival == nil
+    message: ${{ vars.rival }} would also start as a primary, so it needs a fence first.
+    fix:
+      runbook: postgresql/reinstate
+      inputs: { node: "${{ inputs.node }}" }
+      advice: To fence it, and start ${{ inputs.node }}
   - id: no-hidden-primary
     check: not contains(cluster.down, inputs.node) or count(cluster.following) == 0
     message: A replica still follows a primary. Run diagnose in a minute.

@@ -29,7 +29,7 @@ env:
   DATA: ${{ inputs.data or "" }}
   CONFIG: ${{ inputs.config or "" }}
 script: scripts/state.sh
-parse: postgresql.parse_member(value)
+parse: postgresql.parse_member(value, site, item)
 
 leads: value.primary
 follows: value.streaming or value.connects_after_delay
@@ -59,7 +59,7 @@ faults:
     remedy: Remove this cause, and run VACUUM in each database.
   - if: value.primary and value.commits_wait
     message: >-
-      commits wait for a synchronous standby that is missing or has another name. Start it, or
+      commits wait for a synchronous standby that is missing or has another name. Rejoin it, or
       change synchronous_standby_names
     causes: Too few of the standbys in synchronous_standby_names are connected.
     remedy: Run postgresql/rejoin for the standby, or change this setting.
@@ -105,10 +105,10 @@ faults:
     remedy: Install these programs in the version of the server, or correct bin.
   - if: value.idle_slots and value.idle_slots > 0 and (value.idle_slot_names or true)
     message: >-
-      an inactive replication slot keeps WAL until the disk is full. Start its user. If it has none,
-      remove it with pg_drop_replication_slot
+      an inactive replication slot keeps WAL until the disk is full. Repair its user. If it has
+      none, remove it with pg_drop_replication_slot
     causes: The replica or the subscriber of the slot is down, or was removed.
-    remedy: Start it, or run postgresql/rejoin for a replica. Drop a slot only if it has no user.
+    remedy: Start the subscriber, or run postgresql/rejoin. Drop a slot only if it has no user.
 
 state:
   readiness:
@@ -153,7 +153,9 @@ state:
     on: ${{ item }}
     become: postgres
     cwd: /
-    env: ${{ postgresql.env(cluster, item, { FORK = postgresql.find_fork(cluster, item) or "" }) }}
+    env: >-
+      ${{ postgresql.env(cluster, item, { FORK = postgresql.find_fork(cluster, item) or "",
+        COUNTS_TABLES = postgresql.has_other_database(cluster, item) }) }}
     script: scripts/read-own-data.sh
     timeout: 1m
     mock: { value: {} }

@@ -10,6 +10,15 @@ set:
   redis.members.cache2: { role: alone, position: 500 }
   redis.members.cache3: { role: alone, position: 700 }
 unreachable:
+  "promote.loss: if true": &declared The caller declares the loss.
+  "promote.loss: ok": *declared
+  "promote.loss: failed": *declared
+  "follow.loss: if true": *declared
+  "follow.loss: ok": *declared
+  "follow.loss: failed": *declared
+  "redirect.loss: if true": *declared
+  "redirect.loss: ok": *declared
+  "redirect.loss: failed": *declared
   "promote.keep: if true": &kept The new primary keeps its data.
   "promote.keep: ok": *kept
   "promote.keep: failed": *kept

@@ -46,7 +46,7 @@ preconditions:
       priority 0. Run diagnose, and choose one with --input new=NODE.
   - id: runs
     check: not inputs.new or not contains(cluster.down, inputs.new)
-    message: Redis is down on ${{ inputs.new }}. Start it, or choose a running replica.
+    message: Redis is down on ${{ inputs.new }}. Choose a running replica, or run redis/start.
     fix: { runbook: redis/start, inputs: { node: "${{ inputs.new }}" } }
   - id: has-keys
     check: not redis.backup_for_empty(cluster, inputs.new) or count(run.discarded) > 0
@@ -81,8 +81,8 @@ preconditions:
     check: vars.newer_files == nil
     severity: warning
     message: >-
-      ${{ vars.newer_files.node }} stored data ${{ vars.newer_files.seconds }} s later than
-      ${{ inputs.new }} received any. The writes of this period stay only in its files.
+      The files of ${{ vars.newer_files.node }} changed ${{ vars.newer_files.seconds }} s later than
+      ${{ inputs.new }} received any data. Any writes of this period stay only in these files.
 steps:
   # The fence also holds after a reboot.
   - id: fence

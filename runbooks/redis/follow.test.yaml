@@ -7,6 +7,10 @@ world:
 set:
   redis.members.cache2.value: { source: 192.0.2.1 }
   redis.members.cache3.value: { source: 192.0.2.2 }
+unreachable:
+  "follow.loss: if true": &declared The caller declares the loss.
+  "follow.loss: ok": *declared
+  "follow.loss: failed": *declared
 cases:
   - name: only the replica of a replica changes
     expect: { order: ["follow[cache3]"], never: ["follow[cache2]"] }

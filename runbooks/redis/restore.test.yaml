@@ -17,6 +17,12 @@ mock:
   load: { value: { keys: 200, lasting_keys: 150 } }
 discard: [cache1, cache2, cache3]
 unreachable:
+  "restore.exchange.loss: if true": &declared The caller declares the loss.
+  "restore.exchange.loss: ok": *declared
+  "restore.exchange.loss: failed": *declared
+  "clear.loss: if true": *declared
+  "clear.loss: ok": *declared
+  "clear.loss: failed": *declared
   "restore.side.send: if false": the precondition needs a file
   "restore.stop: list empty": the restored member is in the list
 cases:

@@ -178,6 +178,7 @@ steps:
           node: ${{ inputs.node }}
           side: ${{ vars.folder }}
           may_delete: ${{ not inputs.keep }}
+          is_declared: true
     always:
       - id: tidy
         title: Delete the subfolder side-PORT-RUN
@@ -210,7 +211,7 @@ steps:
     title: Remove the old data files of ${{ item }}
     for_each: ${{ vars.replicas }}
     uses: runbook:redis/exchange
-    with: { node: "${{ item }}", may_delete: "${{ contains(vars.unkept, item) }}" }
+    with: { node: "${{ item }}", may_delete: "${{ contains(vars.unkept, item) }}", is_declared: true }
 
   - id: replicas
     title: Start ${{ item }} as a replica of ${{ inputs.node }}

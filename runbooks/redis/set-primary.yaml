@@ -27,6 +27,13 @@ steps:
     uses: runbook:redis/accept-loss
     with: { loss: "${{ vars.unkept }}" }
 
+  # A group with `joins` has declared this loss.
+  - id: loss
+    title: Give up the data of ${{ inputs.node }}
+    if: inputs.primary ~= nil and not (cluster.members[inputs.node].pending or {}).joins
+    uses: runbook:redis/accept-loss
+    with: { loss: "any data on ${{ inputs.node }} that ${{ inputs.primary }} lacks" }
+
   # The script prepares the new file first, so a full disk stops it before the role changes.
   - id: replicaof
     title: Make ${{ inputs.node }} ${{ vars.role }}

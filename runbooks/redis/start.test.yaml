@@ -8,6 +8,8 @@ set:
   redis.members.cache1: { role: down, value: { starts_as: primary } }
   redis.members.cache2.role: alone
   redis.members.cache3.role: alone
+unreachable:
+  "compare.replica: list empty": The group needs a replica.
 cases:
   - name: the old primary starts while all others are replicas
     expect: { order: ["keep[cache2]", "keep[cache3]", start], never: [loss] }
@@ -71,3 +73,11 @@ cases:
     set: *no-room
     fail: { loss: failed }
     expect: { exit: 1, never: [start] }
+
+  - name: files that a side server cannot load, or with other data than a replica, do not start
+    fail_each: [compare.files, "compare.replica[cache2]"]
+    expect: { exit: 1, message: give_up=true, never: [start] }
+
+  - name: a start without the comparison is a loss
+    inputs: { give_up: true }
+    expect: { order: ["keep[cache2]", loss, start], never: [compare.files] }

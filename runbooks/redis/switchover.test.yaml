@@ -5,6 +5,9 @@ world:
     cache3: { address: 192.0.2.3, groups: [redis] }
   state: {}
 unreachable:
+  "follow.loss: if true": &declared The caller declares the loss.
+  "follow.loss: ok": *declared
+  "follow.loss: failed": *declared
   "follow: list empty": The old primary is always in the list.
   "link: list empty": The old primary is always in the list.
 cases:

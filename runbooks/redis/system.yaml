@@ -23,7 +23,7 @@ env: ${{ cluster.with }}
 stdin: "${{ item }} ${{ site.nodes[item].address or '-' }} ${{ count(cluster.members) }}\n"
 script: scripts/state.sh
 timeout: 30s
-parse: redis.parse_member(value)
+parse: redis.parse_member(value, site)
 
 leads: value.role == "master"
 follows: value.link == "up"

@@ -2,7 +2,7 @@ local name = ...
 local members, leaderless, text = library "clusters/members", library "clusters/leaderless", library "common/text"
 local losses, memory, unread = library "clusters/losses", library "clusters/memory", library "clusters/unread"
 local risks, sides, start = library "clusters/risks", library "clusters/sides", library "clusters/start"
-local server_log = library "clusters/server_log"
+local server_log, joins = library "clusters/server_log", library "clusters/joins"
 local runbooks, fixes = leaderless.runbooks, leaderless.fixes
 local findings = {}
 
@@ -15,6 +15,7 @@ local function recalled(c, names)
     local exclusion = memory.describe_exclusion(c, member)
     if members.is_unconfirmed(c.members[member]) then facts[#facts + 1] = sentence(memory.describe_promotion(c, member)) end
     facts[#facts + 1] = exclusion and sentence(exclusion)
+    facts[#facts + 1] = start.describe_forced_start(c, member, name)
   end
   return facts
 end
@@ -162,8 +163,13 @@ local function try_start(c)
   if not member then return nil end
   local facts, promotion = evidence(c, sorted(keys(c.members))), c.alone[1] and (fixes(runbooks(c).repair) or {})[1]
   if promotion then promotion.advice = "To promote a replica instead of a start" end
-  return { fix = fixes(c.members[member].value.started_by, { node = member }), advice = start.advise(c, member),
+  local advice, is_hint = start.advise(c, member)
+  return { fix = fixes(c.members[member].value.started_by, { node = member }), advice = advice, only_before_loss = is_hint,
            evidence = facts, alternatives = promotion }
+end
+
+local function is_among_repairs(c, fix)
+  return fix ~= nil and any(fixes(runbooks(c).repair) or {}, function(repair) return repair.runbook == fix.runbook end)
 end
 
 findings.no_leader = finding {
@@ -173,8 +179,8 @@ findings.no_leader = finding {
     "With kind majority: too few members run, or they do not reach each other.",
     "The leader runs, but quorate cannot read it, the site lacks it, or `leads` is wrong.",
   },
-  remedy = "If no other member was promoted, first try to start the stopped members, or repair the network. This loses " ..
-    "nothing. Otherwise run the cluster's runbook under `repair`. A promotion can lose the newest writes.",
+  remedy = "Repair the machines and the network. quorate diagnose names each member whose start is safe. Otherwise run the " ..
+    "cluster's runbook under `repair`. A promotion can lose the newest writes.",
   severity = "fault",
   needs = { name },
   when = function(state)
@@ -187,9 +193,13 @@ findings.no_leader = finding {
     end
     local offered = (not can_promote or c.best) and advice and choices(c) or list{}
     local starts, notes = start.list_ways(c)
+    local first_try = try_start(c)
+    -- `repair` tries a start only once, and a choice already fills the screen.
+    if is_among_repairs(c, starts[1]) then starts = list{} end
+    if advice and not first_try and not offered[1] then offered, starts = take(starts, 1), nil end
     return list{ {
       what = describe_no_leader(c), wait = leaderless.awaited(c),
-      evidence = evidence(c, sorted(keys(c.members)), notes), alternatives = starts, first_try = try_start(c),
+      evidence = evidence(c, sorted(keys(c.members)), notes), alternatives = starts, first_try = first_try,
       advice = offered[1] and { text = advice, fix = offered } or advice,
       -- A runbook without a loss starts members itself. That is safe unless an earlier run has changed the roles.
       only_before_loss = not memory.excluded(c)[1] and not memory.late_members(c)[1],
@@ -202,8 +212,8 @@ findings.replaced_leader = finding {
   summary = "The only leader is a member that a promotion has replaced",
   causes = { "After a promotion, the new leader has stopped, and the old leader has started again." },
   remedy = "Keep clients away, because the old leader can lack the writes since the promotion. To keep these writes, stop the " ..
-    "old leader and its followers, and start the member that has the writes. To give them up, let that member join the old " ..
-    "leader.",
+    "old leader and its followers, and run quorate diagnose again. To give them up, run the cluster's runbook under `rejoin` " ..
+    "for the member that has them.",
   severity = "fault",
   is_cause = true,
   needs = { name },
@@ -211,11 +221,15 @@ findings.replaced_leader = finding {
     local c = state[name]
     if not c.leader or not memory.is_replaced(c.members[c.leader]) then return nil end
     local old = members.names(c, members.works)
+    local later = members.names(c, function(m) return not members.works(m) and not memory.is_replaced(m) end)[1]
+    local rejoins = later and fixes(runbooks(c).rejoin, { node = later })
+    for _, fix in ipairs(rejoins or {}) do fix.advice = "To give them up" end
     return list{ {
       what = name .. ": " .. c.leader .. " leads, although another member was promoted in its place",
       evidence = evidence(c, sorted(keys(c.members))),
       advice = c.leader .. " can lack the writes since that promotion. Keep clients away from it. To keep these writes, stop " ..
-        text.few_names(old) .. ", and start the member that has them. To give them up, let this member join " .. c.leader .. ".",
+        text.few_names(old) .. ", and run " .. suggest "diagnose" .. " again.",
+      alternatives = rejoins,
     } }
   end,
 }
@@ -260,32 +274,6 @@ findings.member_fault = finding {
   end,
 }
 
--- Returns a warning if a join would need --discard. A leader may stop only if it has no write that the member lacks.
-local function advise_before_join(c, member)
-  if not losses.discards(c, { joins = member })[member] then return nil end
-  local warning = member .. " can have data that the leader " .. c.leader .. " lacks. "
-  if members.contains(c, c.members[member], c.members[c.leader]) or members.has_no_data(c, c.members[c.leader]) then
-    return warning .. "If your clients need this data, stop " .. c.leader .. ", and run " .. suggest "diagnose" .. " again."
-  end
-  return warning .. "But " .. c.leader .. " can have newer writes, so keep it running. If your clients need the data of " ..
-    member .. ", copy it before " .. member .. " rejoins."
-end
-
-local function advise_excluded(c, member)
-  local value = c.members[c.leader].value
-  if runbooks(c).rejoin and type(value) == "table" and type(value.safe_boot) == "string" then
-    return "Do not let " .. member .. " boot as usual, because its old data can make it a second leader. " .. value.safe_boot ..
-      " These are the names on " .. c.leader .. ". Or set up a new machine. Then run " .. suggest "diagnose" ..
-      " again, which names the runbook."
-  end
-  if runbooks(c).rejoin then
-    return "Keep the clients away from " .. member .. ", because its old data can make it a second leader. Then start its " ..
-      "machine or a new one, and run " .. suggest "diagnose" .. " again, which names the runbook."
-  end
-  return "Do not let " .. member .. " run with its old data and settings, because it can become a second leader. " ..
-    "Replace its machine, or rebuild it from " .. c.leader .. " before its server starts."
-end
-
 -- Without exactly one leader, the findings above describe all members.
 local function each_member(c, role, advice)
   return has_one_leader(c) and map(c[role], function(member)
@@ -296,15 +284,25 @@ local function each_member(c, role, advice)
     local causes, remedy = risks.explain_join(c, member)
     local facts = concat(causes, reports(c, { member, shows_leader and c.leader or nil }), list{ databases },
                          recalled(c, { member }), server_log.list_evidence(c, { member }))
-    if databases and members.has_no_data(c, c.members[c.leader]) and not members.has_no_data(c, c.members[member]) then
-      can_rejoin = false -- an empty server never wins by default
+    local first = joins.advise_before(c, member) or not can_rejoin and advice(member) or nil
+    if role ~= "unknown" and not can_rejoin and memory.describe_exclusion(c, member) then
+      first = joins.advise_excluded(c, member)
     end
-    local first = advise_before_join(c, member) or not can_rejoin and advice(member) or nil
-    if role ~= "unknown" and not can_rejoin and memory.describe_exclusion(c, member) then first = advise_excluded(c, member) end
+    local choice = joins.offer_own_data(c, member)
+    if databases or choice then facts = concat(joins.describe_sides(c, member), facts) end
+    local last_resort
+    if can_rejoin and (databases or choice) and sides.is_bare(c, c.leader) and not sides.is_bare(c, member) then
+      can_rejoin, last_resort = false, fixes(runbooks(c).rejoin, { node = member }) -- an empty server never wins by default
+      for _, fix in ipairs(last_resort) do fix.advice = "Only if you do not need the data of " .. member end
+      first = joins.advise_reading(c, member) or first
+    end
+    first = choice or first
     -- A repaired link lets the member drop its data, so the warning of a loss comes first.
     if remedy and can_rejoin and not first then first, can_rejoin = remedy, false end
     if memory.is_replaced(c.members[c.leader]) and role ~= "unknown" then first, can_rejoin = nil, false end
     return { what = name .. ": " .. members.describe(c, member), evidence = facts[1] and facts, advice = first,
+             alternatives = last_resort,
+             is_lasting = c.members[member].unreachable and memory.fact(c.members[member], "attested") ~= nil,
              first_try = can_rejoin and try_start_after_stop(c, { member }, { node = member }, facts) or nil,
              fix = can_rejoin and fixes(runbooks(c).rejoin, { node = member }) or nil }
   end) or nil
@@ -334,8 +332,8 @@ findings.member_down = finding {
     "The server has stopped, or a run has fenced it.",
     "The machine is off, or quorate cannot reach it.",
   },
-  remedy = "Run the cluster's runbook under `rejoin`. Start the member by hand only if it was a follower, and the cluster was " ..
-    "not rebuilt without it. A former leader can lead again with its old data and settings.",
+  remedy = "Run the cluster's runbook under `rejoin`. Without one, follow the advice of quorate diagnose. A former leader " ..
+    "can lead again with its old data and settings.",
   severity = "fault",
   needs = { name },
   when = function(state)
@@ -344,12 +342,7 @@ findings.member_down = finding {
       local warning, is_final = warn_of_machine(state, member)
       if is_final then return warning .. " Replace it by a machine with the same software and settings, but without data." end
       if warning then return warning end
-      if c.kind == "majority" then
-        return "Start " .. member .. ". But if the cluster was rebuilt without it, " .. member ..
-          " must not start with its old data."
-      end
-      return "If " .. member .. " was the leader, it must not start with its old settings, because it would lead again. " ..
-        "Otherwise, start it."
+      return joins.advise_stopped(c, member)
     end)
   end,
 }

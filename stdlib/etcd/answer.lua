@@ -198,6 +198,7 @@ m.read_answer = func {
     local said = etcd.last_error(value)
     if value.crashed then facts.reason = "its log ends with: " .. (said or "nothing") else facts.last_error = said end
     facts.reason = raw.ending or facts.reason
+    facts.started_by = value.role == "stopped" and "etcd/start" or nil
     return facts
   end,
 }

@@ -1,5 +1,6 @@
 -- Reads the answers of the members.
 
+local sources = library "clusters/sources"
 local m = {}
 
 local script_variables = { "UNIT", "BIN", "CONFIG", "PGDATA", "PGPORT", "PGHOST" }
@@ -35,16 +36,18 @@ local function add_disk_trouble(facts)
 end
 
 m.parse_member = func {
-  summary = "parse_member(answer) → the answer of a member, with only the known variables in its `env`",
+  summary = "parse_member(answer[, site, member]) → the answer of a member, with only the known variables in its `env`",
   why = "Steps of root get this environment, so the user postgres must not choose its names.",
-  call = function(answer)
+  call = function(answer, site, name)
     local facts = copy(answer)
     if type(facts) == "table" and facts.env then
-      facts.env = filter(facts.env, function(_, name) return contains(script_variables, name) end)
+      facts.env = filter(facts.env, function(_, variable) return contains(script_variables, variable) end)
       facts.safe_boot = facts.primary and describe_safe_boot(facts.env, facts.has_guard) or nil
       facts.database = string.match(facts.history or "", "^(%d+):")
       if facts.primary == nil then add_disk_trouble(facts) end
       facts.refuses_writes = postgresql.refuses_writes(facts) or nil
+      facts.outside_source = sources.find_outside(site, facts.source)
+      facts.client_failures = postgresql.list_client_failures(facts, site and site.nodes[name].address)
       if facts.cluster_state then add_start(facts) end
       -- A stopped server has no history if it lacks a readable control file, or all WAL files.
       facts.crashed = facts.primary == nil and (facts.has_no_fence or facts.unfenced_by) and not facts.history and

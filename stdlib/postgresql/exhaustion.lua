@@ -71,11 +71,40 @@ local function describe_queue(strain)
               "To roll back its transaction, run: select pg_terminate_backend(" .. queue.pid .. ");")
 end
 
+local function has_long_waits(facts)
+  return (((facts.strain or {}).queue or {}).long_waits or 0) >= 3 and not postgresql.connection_trouble(facts)
+end
+
+local function is_loopback(address) return address == "localhost" or address == "::1" or string.find(address, "^127%.") ~= nil end
+
+-- A name in listen_addresses counts only if no other machine can connect.
+local function misses_address(facts, address)
+  local wanted, sockets = facts.listen_addresses, facts.sockets
+  if not address or not wanted or not (sockets or {})[1] or is_loopback(address) then return false end
+  if any({ address, "*", "0.0.0.0", "::" }, function(one) return contains(sockets, one) end) then return false end
+  local is_number = not string.find(address, "[^%d.]") or string.find(address, ":")
+  return is_number and contains(wanted, address) or all(sockets, is_loopback) and not all(wanted, is_loopback)
+end
+
+m.list_client_failures = func {
+  summary = "list_client_failures(answer, address) → { cause, remedy } for a missing socket, and for a long lock queue, or nil",
+  call = function(facts, address)
+    local found = list{}
+    found[#found + 1] = misses_address(facts, address) and
+      risk("the server does not listen at " .. address .. ", although listen_addresses has " ..
+             table.concat(facts.listen_addresses, ", "),
+           "The server opens its sockets only at its start. Check that the machine has this address now, and restart the unit " ..
+             tostring(facts.env.UNIT) .. " there. To prevent this, set listen_addresses = '*'.") or nil
+    found[#found + 1] = has_long_waits(facts) and describe_queue(facts.strain) or nil
+    return found[1] and found
+  end,
+}
+
 m.find_lock_queue = func {
   summary = "find_lock_queue(answer) → the holder of a lock for which three sessions wait 5 s, or one waits 15 s, or nil",
   call = function(facts)
     local queue = (facts.strain or {}).queue
-    if not queue or postgresql.connection_trouble(facts) then return nil end
+    if not queue or postgresql.connection_trouble(facts) or has_long_waits(facts) then return nil end
     return (queue.count >= 3 or queue.wait >= 15) and describe_queue(facts.strain) or nil
   end,
 }

@@ -93,12 +93,30 @@ local function may_have_own_data(cluster, name, primary)
   return not is_contained and not members.covers(cluster, leader, member)
 end
 
+m.may_lose_data = func {
+  summary = "may_lose_data(cluster, member, run) → whether a step with `joins` has begun for the member, or it is discarded",
+  call = function(cluster, name, run)
+    return contains(run.discarded, name) or (cluster.members[name].pending or {}).joins ~= nil
+  end,
+}
+
+m.has_other_database = func {
+  summary = "has_other_database(cluster, member) → whether the member runs, and another member has another database",
+  call = function(cluster, name)
+    local own = lib.facts(cluster, name)
+    return own.primary ~= nil and any(keys(cluster.members), function(other)
+      return (lib.facts(cluster, other).database or own.database) ~= own.database
+    end)
+  end,
+}
+
 m.members_to_measure = func {
   summary = "members_to_measure(cluster) → the sides of a choice, and the members that may have to rejoin a primary",
   call = function(cluster)
     if postgresql.manager(cluster) then return list{} end
     return lib.select_members(cluster, function(name, member)
       if not lib.facts(cluster, name).env then return false end
+      if postgresql.has_other_database(cluster, name) then return true end
       return contains(lib.list_sides(cluster), name) or any(postgresql.primaries_except(cluster, name), function(primary)
         return member.role ~= "following" or may_have_own_data(cluster, name, primary)
       end)

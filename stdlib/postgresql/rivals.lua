@@ -21,6 +21,15 @@ m.members_to_stop = func {
   end,
 }
 
+m.can_replace_primary = func {
+  summary = "can_replace_primary(cluster, member) → whether this running replica has a database that the only primary lacks",
+  call = function(cluster, name)
+    local own, other = lib.facts(cluster, name).database, lib.facts(cluster, cluster.leader).database
+    local has_only_data = lib.facts(cluster, cluster.leader).is_empty == true and not lib.facts(cluster, name).is_empty
+    return contains(cluster.alone, name or "") and (has_only_data or own ~= nil and other ~= nil and own ~= other)
+  end,
+}
+
 -- The primaries that a failover has replaced. The list is empty if it has replaced all, because this favours none.
 local function list_replaced(cluster)
   local replaced = filter(cluster.leading, function(name) return lib.remembers(cluster.members[name], "replaced") end)
@@ -106,6 +115,17 @@ m.find_newer_replica = func {
     local last = facts.wal and facts.wal.last or own.at_least and own.position
     return last and lib.select_members(cluster, function(name, other)
       return name ~= node and other.history == own.history and (other.position or 0) > last
+    end)[1] or nil
+  end,
+}
+
+m.find_stopped_rival = func {
+  summary = "find_stopped_rival(cluster, member) → another stopped primary without a fence beside this stopped primary, or nil",
+  call = function(cluster, node)
+    local function is_primary(name) return lib.facts(cluster, name).starts_as == "primary" end
+    return is_primary(node) and lib.select_members(cluster, function(name, other)
+      local is_excluded = lib.facts(cluster, name).unfenced_by or lib.remembers(other, "replaced")
+      return name ~= node and is_primary(name) and not is_excluded
     end)[1] or nil
   end,
 }

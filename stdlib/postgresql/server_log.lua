@@ -28,6 +28,26 @@ m.has_lacked_memory = func {
   call = function(cluster, name) return (readings.known_facts(cluster, name, "server_log") or {}).lacks_memory == true end,
 }
 
+-- https://www.postgresql.org/docs/15/app-pgresetwal.html
+m.describe_last_resort = func {
+  summary = "describe_last_resort(cluster) → the way out for a single server with damaged WAL and no backup, or an empty text",
+  call = function(cluster)
+    local name = count(cluster.members) == 1 and keys(cluster.members)[1] or nil
+    local facts = lib.facts(cluster, name)
+    if not facts.env or cluster.members[name].role ~= "down" or facts.lacks_files or facts.is_disk_full then return "" end
+    local said = (readings.known_facts(cluster, name, "server_log") or {}).lines or {}
+    local function names_damage(line)
+      return string.find(line.text, "checkpoint record") or string.find(line.text, "checksum in control file")
+    end
+    if not facts.crashed and not any(said, names_damage) then return "" end
+    local data = facts.env.PGDATA
+    return " Without any backup, PostgreSQL has a last resort. It loses the last commits, and can leave tables and indexes " ..
+      "inconsistent, so quorate never runs it. First check that the disk of pg_wal is mounted. Copy " .. data .. " and its " ..
+      "tablespaces with cp -a. Then run as postgres: " .. facts.env.BIN .. "/pg_resetwal -f " .. data .. ". Keep the clients " ..
+      "away, run postgresql/start, and move the data into a new installation with pg_dumpall."
+  end,
+}
+
 m.members_in_doubt = func {
   summary = "members_in_doubt(cluster, choice) → the stopped or empty members, unless the site has chosen the instance",
   call = function(cluster, choice)

@@ -112,9 +112,11 @@ local function fill_plan(plan, cluster, settings, site, answer, options)
     return "tool", "quorate knows no instance of this cluster on " .. plan.member .. ". Run diagnose."
   end
   local problem = find_tool_problem(settings, answer, plan)
-  if problem then return "tool", problem end
+  local is_read = answer.ok and not answer.value.why and not (answer.value.unreadable or {})[1]
+  local last_resort = is_read and postgresql.describe_last_resort(cluster) or ""
+  if problem then return "tool", problem .. last_resort end
   local found, target = answer.value, plan.target
-  if not found.backups[1] then return "none", describe_no_backup(settings, found) end
+  if not found.backups[1] then return "none", describe_no_backup(settings, found) .. last_resort end
 
   plan.system = find_system(cluster, found, target, options)
   local own = filter(found.backups, function(backup) return timelines.is_of_system(backup, plan.system) end)

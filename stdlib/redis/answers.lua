@@ -1,5 +1,6 @@
 -- The conclusions from one answer of scripts/state.sh. `value` is this answer, or nil if the script has printed no JSON.
 
+local sources = library "clusters/sources"
 local m = {}
 
 local hour = 3600
@@ -157,6 +158,12 @@ local function describe_files(value)
   return value.snapshot_ago and "last snapshot " .. time_text(value.snapshot_ago) .. " ago"
 end
 
+local function describe_closed_address(address)
+  return { cause = "Redis does not listen at " .. address .. ", although 'bind' has this address",
+           remedy = "Redis has started before its network. Check that the machine has this address now, and send CONFIG SET " ..
+             "bind with the addresses of the configuration, in another order. Before Redis 7, only a restart helps." }
+end
+
 local function describe_running(value)
   local phrases, is_primary = list{ counted(value.keys, "key", "keys") }, value.role == "master"
   phrases[#phrases + 1] = is_primary and value.clients and counted(value.clients, "client", "clients") or nil
@@ -222,6 +229,7 @@ local function name_version(banner)
 end
 
 local function conclude_stopped(value, facts)
+  facts.has_failed_start = value.ending.has_failed_start ~= nil or nil
   facts.reason, facts.version = explain_stop(value), name_version(value.program_version)
   facts.evidence = list{ describe_ending(value.ending) }
   facts.evidence[#facts.evidence + 1] = describe_files(value) or "no data files"
@@ -239,8 +247,8 @@ local function conclude_stopped(value, facts)
 end
 
 m.parse_member = func {
-  summary = "parse_member(value) → the facts about a member, with the evidence for a person, and without its log",
-  call = function(value)
+  summary = "parse_member(value[, site]) → the facts about a member, with the evidence for a person, and without its log",
+  call = function(value, site)
     if type(value) ~= "table" then return value end
     local facts = copy(value)
     facts.log, facts.clock, facts.feeds, facts.ending, facts.program_version = nil, nil, nil, nil, nil
@@ -253,6 +261,8 @@ m.parse_member = func {
       facts.repeats_copies, facts.dropped = redis.failed_copies(value) and true, dropped[1] and dropped
     end
     facts.failing_risks = value.link == "down" and list{ "logins" } or nil
+    facts.outside_source = sources.find_outside(site, value.source)
+    facts.client_failures = value.closed_address and list{ describe_closed_address(value.closed_address) } or nil
     facts.refusal = redis.refusal(value)
     facts.refuses_writes = facts.refusal ~= nil or nil
     facts.advice = redis.advise(value) or value.advice

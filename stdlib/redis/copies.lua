@@ -3,8 +3,6 @@
 local members, text = library "clusters/members", library "common/text"
 local m = {}
 
-local tolerated_seconds = 10 -- the members answer at different moments
-
 -- The links take no space, but the files stay beside the new data. A running server can first write a snapshot.
 local function has_room(cluster, name)
   local facts = lib.facts(cluster, name)
@@ -32,24 +30,54 @@ m.replicas_of_stopped = func {
   call = function(cluster, name) return lib.facts(cluster, name).starts_as == "primary" and cluster.alone or list{} end,
 }
 
--- Redis can touch its append-only file at its start, without a new write.
+-- After a power cut, the files of each member can be the longest. A replica that was stopped earlier only lags.
+local function list_stopped_witnesses(cluster, name)
+  local own = lib.facts(cluster, name)
+  if own.starts_as ~= "primary" or own.last_stop == "clean" or cluster.alone[1] then return list{} end
+  return filter(cluster.down, function(other)
+    return lib.facts(cluster, other).starts_as == "replica" and lib.facts(cluster, other).appendonly == "yes"
+  end)
+end
+
+m.replicas_to_compare = func {
+  summary = "replicas_to_compare(cluster, member) → the replicas whose data the files of this stopped primary must have",
+  why = "A replica with a lower offset than another one adds nothing.",
+  call = function(cluster, name)
+    local kept = list_stopped_witnesses(cluster, name)
+    for _, replica in ipairs(redis.replicas_of_stopped(cluster, name)) do
+      local own = cluster.members[replica]
+      if not members.is_empty(cluster, own) and
+        not any(kept, function(other) return members.contains(cluster, cluster.members[other], own) end) then
+        kept = filter(kept, function(other) return not members.contains(cluster, own, cluster.members[other]) end)
+        kept[#kept + 1] = replica
+      end
+    end
+    return kept
+  end,
+}
+
+-- Redis can touch its append-only file at its start, without a new write. The members answer at different moments.
 local function has_later_log(replica, primary)
   if not replica.logged_ago or not primary.logged_ago then return false end
   local is_from_start = replica.alone_for == -1 and replica.logged_ago <= (replica.uptime or 0)
-  return not is_from_start and primary.logged_ago - replica.logged_ago > tolerated_seconds
+  return not is_from_start and primary.logged_ago - replica.logged_ago > 10
 end
 
 m.describe_start_loss = func {
-  summary = "describe_start_loss(cluster, member, keep) → the writes that the replicas can lose at its start, or nil",
-  why = "With a loss, repair does not try the start first.",
-  call = function(cluster, name, keep)
+  summary = "describe_start_loss(cluster, member, keep[, give_up]) → the writes that the replicas can lose at its start, or nil",
+  why = "With a loss, repair does not try the start first. A site's copy of redis/start from 0.7.0 compares no data, and " ..
+    "passes no give_up. Only the times of the files can then show a loss.",
+  call = function(cluster, name, keep, give_up)
     local replicas, losses = redis.replicas_of_stopped(cluster, name), list{}
     for _, replica in ipairs(replicas) do losses[#losses + 1] = redis.describe_unkept(cluster, replica, name, keep) end
-    local newer = filter(replicas, function(replica)
-      return redis.keeps_copy(cluster, replica, keep) and has_later_log(lib.facts(cluster, replica), lib.facts(cluster, name))
+    local copied = filter(replicas, function(replica)
+      if not redis.keeps_copy(cluster, replica, keep) then return false end
+      if give_up == nil then return has_later_log(lib.facts(cluster, replica), lib.facts(cluster, name)) end
+      return give_up and not members.is_empty(cluster, cluster.members[replica])
     end)
-    losses[#losses + 1] = newer[1] and "any writes that " .. text.names(newer) .. " stored after the last write in the files " ..
-      "of " .. name .. ". They stay only in a copy"
+    if give_up then copied = concat(copied, list_stopped_witnesses(cluster, name)) end
+    losses[#losses + 1] = copied[1] and "any writes that " .. text.names(copied) .. " stored after the last write in the " ..
+      "files of " .. name .. ". They stay only in a copy"
     return losses[1] and table.concat(losses, "; and ")
   end,
 }

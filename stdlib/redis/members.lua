@@ -93,6 +93,14 @@ m.rivals_and_replicas = func {
   end,
 }
 
+m.can_replace_primary = func {
+  summary = "can_replace_primary(cluster, member) → whether this replica without a link has keys, and the only primary has none",
+  call = function(cluster, name)
+    return contains(cluster.alone, name or "") and (lib.facts(cluster, name).keys or 0) > 0 and
+      lib.facts(cluster, cluster.leader).keys == 0
+  end,
+}
+
 m.primary_choices = func {
   summary = "primary_choices(cluster) → a fix for each primary that could stay, with its evidence",
   call = function(cluster) return sides.choices(cluster, cluster.leading, "redis/resolve", "primary") end,

@@ -1,13 +1,17 @@
 -- The risks of a restart or a boot. Each function returns nil if its risk does not hold.
 -- An answer without `unit` has the form of 0.5.0, in which the script gave the sentences. Tests of sites have such mocks.
 
+local sources = library "clusters/sources"
 local m = {}
 
 local lasting = { "requirepass", "masterauth", "masteruser", "appendonly", "protected-mode", "dbfilename", "bind", "dir" }
 local secrets = { requirepass = true, masterauth = true } -- the answer has only their digests
 
-local function explain_role(found, name)
+-- A stranger can have sent REPLICAOF, so an address outside the site must not become permanent unless a member serves it.
+local function explain_role(found, name, cluster)
   local role = found.running.replicaof
+  local is_served = contains(cluster.following, name) and not sources.is_outside(cluster, name)
+  if lib.facts(cluster, name).outside_source and not is_served then return nil end
   if role == found.stored.replicaof or found.unit.has_role then return nil end
   local change = role and "set 'replicaof " .. role .. "' in " .. found.role_files[#found.role_files] or
     "remove replicaof from " .. table.concat(found.role_files, " ")
@@ -96,7 +100,7 @@ m.find_restart_changes = func {
     local found, texts = lib.readiness(cluster, name), list{}
     if not found.unit then return found.restart end
     for _, explain in ipairs { explain_role, explain_start, explain_settings, explain_added_password, explain_users } do
-      texts[#texts + 1] = explain(found, name)
+      texts[#texts + 1] = explain(found, name, cluster)
     end
     return texts[1] and table.concat(texts, " ")
   end,

@@ -54,7 +54,7 @@ m.describe_sources = func {
   call = function(cluster, names)
     local losers = members.names(cluster, function(member) return not members.is_empty(cluster, member) end)
     return text.names(names) .. text.plural(#names, " has", " have") .. " data, which can be newer than the backup. To keep " ..
-      "it, start the stopped members, or promote a replica. To give it up, add --discard " .. table.concat(losers, ",") .. "."
+      "it, run diagnose. To give it up, add --discard " .. table.concat(losers, ",") .. "."
   end,
 }
 

@@ -10,13 +10,6 @@ local function is_free(s) return s.status ~= "lost" and not s.is_attested end
 
 -- ---- the second actor ----
 
-local function follow(w, s, leader)
-  s.log, s.forks, s.history, s.timeline, s.fork = table.move(leader.log, 1, #leader.log, 1, {}), leader.forks, leader.history,
-    leader.timeline, leader.fork
-  s.status, s.source, s.checkpoint, s.starts_as_leader, s.is_fenced = "follower", leader.name, nil, nil, nil
-  servers.note(w, "the second actor lets", s.name, "follow")
-end
-
 local function end_fault(w)
   local leader = servers.leaders(w)[1]
   if not leader then
@@ -25,7 +18,7 @@ local function end_fault(w)
     servers.note(w, "the second actor promotes", leader.name)
     servers.lead(w, leader, true)
   end
-  for _, s in ipairs(servers.select(w, function(s) return is_free(s) and s.status ~= "leader" end)) do follow(w, s, leader) end
+  for _, s in ipairs(servers.select(w, function(s) return is_free(s) and s.status ~= "leader" end)) do servers.follow(w, s, leader) end
   servers.write(w, leader, servers.select(w, function(s) return s.source == leader.name end))
 end
 
@@ -102,7 +95,7 @@ function M.commands.rebuild(w, s)
   if s.status == "follower" or s.status == "leader" then note_loss(w, "the rebuild of " .. s.name) end
   if draw_event(w, { "failure", false, false }) then return false end
   local leader = servers.leaders(w)[1]
-  if leader and leader ~= s then follow(w, s, leader) end
+  if leader and leader ~= s then servers.follow(w, s, leader) end
   return leader ~= nil
 end
 

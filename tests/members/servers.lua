@@ -49,7 +49,7 @@ end
 -- checkpoint: after a crash, the position that the disk shows.
 function M.stop(w, s, status, checkpoint)
   for _, follower in ipairs(M.select(w, function(other) return other.source == s.name end)) do
-    follower.status, follower.source = "alone", nil
+    follower.status, follower.source, follower.last_source = "alone", nil, s.name
   end
   s.checkpoint = checkpoint or not M.runs(s) and s.checkpoint or nil
   s.status, s.source, s.promotion = status, nil, nil
@@ -57,6 +57,13 @@ end
 
 function M.start(s)
   s.status, s.checkpoint, s.starts = s.starts_as_leader and "leader" or "alone", nil, s.starts + 1
+end
+
+function M.follow(w, s, leader)
+  s.log, s.forks, s.history = copy(leader.log), copy(leader.forks), leader.history
+  s.timeline, s.fork, s.status, s.source = leader.timeline, leader.fork, "follower", leader.name
+  s.checkpoint, s.starts_as_leader, s.is_fenced, s.last_source = nil, nil, nil, nil
+  M.note(w, s.name, "follows", leader.name)
 end
 
 function M.wipe(w, s)
@@ -148,6 +155,19 @@ function M.commands.stop(w, s)
   return true
 end
 
+function M.commands.start(w, s)
+  if M.runs(s) then return true end
+  s.is_fenced = nil
+  M.start(s)
+  if s.status ~= "leader" then return true end
+  judge_leaders(w, s)
+  for _, other in ipairs(M.select(w, function(other) return other.status == "alone" and other.last_source == s.name end)) do
+    suffer(w, judge_loss(w, s, { other }))
+    M.follow(w, other, s)
+  end
+  return true
+end
+
 function M.commands.promote(w, s)
   local outcome = table.remove(w.plan.promotions, 1) or "ok"
   if s.status == "lost" or outcome == "fails" then return false end
@@ -164,9 +184,8 @@ function M.commands.join(w, s)
   if s.status == "lost" or not leader then return false end
   suffer(w, judge_loss(w, leader, { s }))
   M.stop(w, s, "stopped")
-  s.log, s.forks, s.history, s.timeline, s.fork = copy(leader.log), copy(leader.forks), leader.history, leader.timeline, leader.fork
-  s.status, s.source, s.starts = "follower", leader.name, s.starts + 1
-  s.checkpoint, s.starts_as_leader, s.is_fenced, s.is_attested, s.is_unchecked = nil, nil, nil, nil, nil
+  M.follow(w, s, leader)
+  s.starts, s.is_attested, s.is_unchecked = s.starts + 1, nil, nil
   return true
 end
 
@@ -198,7 +217,7 @@ local function counters(w, s)
   return fields[1] and "{" .. table.concat(fields, ", ") .. "}" or "0"
 end
 
-function M.answer(w, s)
+local function answer_data(w, s)
   if w.hides_stopped and not M.runs(s) then return '{"role": "stopped"}' end
   if w.has_counters then
     return string.format('{"role": "%s", "at": %s, "history": "one", "crashed": %s, "starts": %d}', s.status, counters(w, s),
@@ -209,6 +228,12 @@ function M.answer(w, s)
   table.sort(forks)
   return string.format('{"role": "%s", "at": %d, "history": "%s", "forks": {%s}, "crashed": %s, "starts": %d}', s.status,
                        s.checkpoint or #s.log, s.history, table.concat(forks, ", "), s.checkpoint ~= nil, s.starts)
+end
+
+-- With tells_roles, a stopped server also has the facts of a shipped system.
+function M.answer(w, s)
+  local start = s.starts_as_leader and '"primary", "started_by": "start", "last_stop": "crash"' or '"replica"'
+  return (answer_data(w, s):gsub("^{", w.tells_roles and not M.runs(s) and '{"starts_as": ' .. start .. ", " or "{"))
 end
 
 function M.save(w, folder)

@@ -132,7 +132,7 @@ end
 
 local function option(name, value) return value ~= "" and " --" .. name .. " " .. value or "" end
 
-local function run_once(w, session, runbook, node)
+function M.run_once(w, session, runbook, node)
   local words = session.here .. "/runbooks/" .. runbook .. ".yaml -i node=" .. node.name
   local volunteered = chance(25) and any_server(w, function(s) return s ~= node end)
   words = words .. option("discard", volunteered and volunteered.name or "")
@@ -177,7 +177,7 @@ function M.run(seed, session, most_rounds)
   w.lacks_history = seed % 10 == 5 and not w.hides_stopped
   for round = 1, most_rounds or last_round do
     local runbook, node = choose_runbook(w)
-    if node then w = run_once(w, session, runbook, node) end
+    if node then w = M.run_once(w, session, runbook, node) end
     if not w.faults[1] then let_time_pass(w, round == last_round) end
     if w.faults[1] then return w.faults, w.story, round end
   end

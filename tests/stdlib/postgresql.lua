@@ -345,7 +345,7 @@ H.test("the advice warns of a loss only if the replica can lack a commit", funct
     return find_first("no_leader", c).advice
   end
   H.same("Start db1 again, if you can. A promotion can lose the newest writes.", advice(at_db2))
-  H.same("Start db1 again, if you can. Then no promotion is needed.", advice(wal.last))
+  H.same("Start db1 again, if you can. After a start, no promotion is needed.", advice(wal.last))
 end)
 
 cases("first_fenced", { { "none", "nil", crashed },
@@ -483,6 +483,17 @@ cases("describe_untested", { { "all are tested", "", healthy },
 tested.history, tested.choose_way = true, true -- in postgresql_ways.lua
 cases("members_to_measure", { { "a healthy cluster", "{}", healthy }, { "an outage", "{}", crashed },
                               { "after a failover", "{db1 db3}", promoted } })
+local reinstalled = cluster("healthy", { ["db1.value.database"] = "2", ["db2.value.database"] = "1", ["db2.role"] = "alone" })
+cases("has_other_database", { { "one database", "false", healthy, "db1" }, { "a new installation", "true", reinstalled, "db1" } })
+cases("can_replace_primary", { { "a replica with the old database", "true", reinstalled, "db2" },
+                               { "the primary", "false", reinstalled, "db1" }, { "no member", "false", reinstalled } })
+cases("may_lose_data", { { "alone", "false", healthy, "db2", { discarded = {} } },
+                         { "discarded", "true", healthy, "db2", { discarded = { "db2" } } },
+                         { "in a join", "true", cluster("healthy", { ["db2.pending"] = { joins = "running" } }), "db2",
+                           { discarded = {} } } })
+local both = { ["db1.value.starts_as"] = "primary", ["db2.value.starts_as"] = "primary" }
+cases("find_stopped_rival", { { "two stopped primaries", "db1", cluster("crashed", both), "db2" },
+                              { "one", "nil", crashed, "db1" }, { "no member", "nil", crashed } })
 local diverged = cluster("rivals", { ["db1.role"] = "down" })
 cases("plan_keeping", {
   { "room", "{has_commits=false is_promised=true note=A copy of the old data stays on db1.}", diverged, "db1", true, true },

@@ -354,6 +354,22 @@ cases("describe_start_loss", {
   { "an old append-only file", "any writes that r2 stored after the last write in the files of r1. They stay only in a copy",
     crashed { ["r1.value.logged_ago"] = 900, ["r2.value.logged_ago"] = 30 }, "r1", true },
 })
+cases("describe_start_loss", {
+  { "the run compares the data", "nil",
+    crashed { ["r1.value.logged_ago"] = 900, ["r2.value.logged_ago"] = 30 }, "r1", true, false },
+  { "give_up", "any writes that r2 stored after the last write in the files of r1. They stay only in a copy",
+    crashed { ["r3.position"] = 0 }, "r1", true, true },
+})
+cases("replicas_to_compare", {
+  { "equal replicas", "{r2}", crashed(), "r1" }, { "one is ahead", "{r3}", crashed { ["r3.position"] = 600 }, "r1" },
+  { "no offset", "{r2 r3}", crashed { ["r3.position"] = none }, "r1" }, { "a replica starts", "{}", stopped(), "r2" },
+  { "a power cut", "{r3}", stopped { ["r3.value.appendonly"] = "yes" }, "r1" },
+  { "a regular stop", "{}", stopped { ["r3.value.appendonly"] = "yes", ["r1.value.last_stop"] = "clean" }, "r1" },
+  { "no keys", "{}", crashed { ["r2.position"] = 0, ["r3.position"] = 0 }, "r1" },
+})
+local unlinked = with_roles("leading", "alone", "following")
+cases("can_replace_primary", { { "an empty primary", "true", unlinked { ["r1.value.keys"] = 0 }, "r2" },
+                               { "a primary with keys", "false", unlinked(), "r2" }, { "no primary", "false", crashed(), "r2" } })
 local replaced = with_roles("down", "leading", "following")
 cases("find_lost_users", { { "after a failover", "billing (on r1)", read(replaced(), users), "r2" },
                            { "a replica", "nil", read(healthy(), users), "r2" },

@@ -107,8 +107,8 @@ cases("better_sources", {
   { "an empty primary", "{r2}", cluster { ["r1.position"] = 0, ["r2.role"] = "alone" }, {}, {} },
 })
 cases("describe_sources", {
-  { "a replica", "r2 has data, which can be newer than the backup. To keep it, start the stopped members, or promote a " ..
-    "replica. To give it up, add --discard r1,r2.", cluster { r1 = stopped }, { "r2" } },
+  { "a replica", "r2 has data, which can be newer than the backup. To keep it, run diagnose. " ..
+    "To give it up, add --discard r1,r2.", cluster { r1 = stopped }, { "r2" } },
 })
 cases("explain_lack_of_room", {
   { "a stopped server", "nil", cluster { r1 = stopped }, "r1", 5 << 20 },

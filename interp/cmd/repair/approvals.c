@@ -65,7 +65,7 @@ const struct val *approvals_left(struct repair *r, const struct val *added, bool
         bool is_replaced = false;
         for (size_t k = 0; k < val_len(added); k++)
             is_replaced |= names_plan_of(word, runbook) && names_plan_of(val_cstr(val_at(added, k)), runbook);
-        if (map_get(r->spent, word) ? !keeps_spent : is_replaced)
+        if (map_get(r->spent, word) || val_get_bool(r->finished, word, false) ? !keeps_spent : is_replaced)
             continue;
         if (adds_approval && names_plan_of(word, runbook) && !map_get(r->taken, word))
             word = approval_to_show(r->arena, runbook);

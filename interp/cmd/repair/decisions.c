@@ -109,6 +109,8 @@ const struct decision *decision_use(struct repair *r, const char *layer, const s
     for (size_t i = 0; i < r->ndecisions; i++)
         if (answers(&r->decisions[i], layer, q)) {
             map_put(r->decisions[i].left, layer, r);
+            r->decisions[i].is_spent = false;
+            r->decisions[i].used_in = val_len(r->runs) + 1;
             return &r->decisions[i];
         }
     return NULL;

@@ -162,7 +162,7 @@ void repair_suggest(struct repair *r, const char *advice, const struct val *word
     }
     for (size_t i = 0; i < r->ndecisions; i++) {
         const struct decision *d = &r->decisions[i];
-        if (d->word && (!map_count(d->rejoined) || is_forgotten))
+        if (d->word && ((!map_count(d->rejoined) && !d->is_spent) || is_forgotten))
             val_list_add(r->arena, d->is_discard ? discard : attest, val_str(r->arena, d->word));
     }
     if (typed.opt.save_world && val_len(r->runs))

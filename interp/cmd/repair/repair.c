@@ -68,7 +68,7 @@ static void describe_fault(struct app *c, const struct diagnosis *d, const struc
     struct val *causes = val_map_new(a), *probes = val_map_new(a);
     bool has_other = false;
     for (const struct finding *f = d->found.list; f < d->found.list + d->found.n; f++) {
-        if (f->fault && (f == first || (map_get(first->needs, f->layer) && !val_get(causes, f->layer))))
+        if (f->fault && !f->is_lasting && (f == first || (map_get(first->needs, f->layer) && !val_get(causes, f->layer))))
             val_map_set_text(a, causes, f->layer, f->what);
         has_other |= f->fault && val_len(f->fixes) && (strcmp(f->layer, first->layer) || !val_equal(f->repairs, first->repairs));
     }
@@ -127,6 +127,9 @@ static void keep_look(struct repair *r, struct app *c, struct diagnosis *d) {
     for (size_t i = 0; !c->world && !val_get(seen, "fault") && !val_get(seen, "wait") && i < d->found.n; i++)
         if (d->found.list[i].awaits) /* the site does not work until this warning has ended */
             describe_wait(c->arena, &d->found.list[i], seen);
+    for (size_t i = 0; i < d->found.n; i++)
+        if (val_get_bool(d->found.list[i].def->decl, "is_symptom", false))
+            val_map_set(c->arena, seen, "has_symptom", val_bool(c->arena, true));
     if (d->run.id)
         val_map_set(c->arena, seen, "run", stopped_run_describe(c, d, values));
     if (prints_json(c))
@@ -272,6 +275,8 @@ static void end_healthy(struct repair *r) {
     const char *cluster = r->app->opt.cluster;
     repair_print(r, r->full);
     r->why = val_len(r->runs) ? "No fault is left." : "There is nothing to repair.";
+    if (!val_len(r->runs) && val_get(r->seen, "has_symptom"))
+        r->why = "quorate finds no fault. If your clients fail, a warning above can be the reason.";
     if (cluster) {
         r->why = arena_printf(r->arena, "%s has no fault. This repair has left out the rest of the site.", cluster);
         next_add(r->arena, r->next, "To repair the whole site:", suggest(r->arena, "repair", NULL, NULL));
@@ -325,7 +330,7 @@ int cmd_repair(struct app *c) {
                        .assumed = val_list_new(a), .offered = map_new(a), .refused = map_new(a), .runs = val_list_new(a),
                        .secrets = map_new(a), .incomplete = val_map_new(a), .ended = val_map_new(a),
                        .next = val_list_new(a), .left_out = val_list_new(a), .taken = map_new(a), .spent = map_new(a),
-                       .awaited = val_map_new(a), .leaderless = map_new(a)};
+                       .awaited = val_map_new(a), .finished = val_map_new(a), .leaderless = map_new(a)};
     arena_wipe(a);
     c->env_secrets = map_new(a);
     if (!app_language(c))

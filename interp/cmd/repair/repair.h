@@ -16,6 +16,8 @@ struct decision {
     bool is_discard;
     bool is_typed;        /* on the terminal, in an earlier round */
     bool is_reminder;     /* a run has treated the machine as lost. This entry answers no question */
+    size_t used_in;       /* the number of the last round that has used it, or 0 */
+    bool is_spent;        /* this round has succeeded */
     bool is_for_untried;  /* see attest_untried */
     bool allows_return;   /* the typed answer was to this question, see attest_allows_return */
     struct map *left;     /* keys: the layers in which the member has not worked, or whose runs have used the decision */
@@ -46,6 +48,7 @@ struct repair {
     struct map *refused;     /* keys: the faults whose plan was refused */
     struct map *taken;       /* keys: the values of --approve that name the plan of a round */
     struct map *spent;       /* keys: the values of --approve whose plan has succeeded */
+    struct val *finished;    /* runbook → whether its last round has succeeded */
     struct setback *setbacks;
     size_t nsetbacks, capsetbacks;
     bool has_returned;       /* the postponed faults have got their rounds again */
@@ -53,7 +56,8 @@ struct repair {
     /* The last look: follow_describe, and `run`, which is unfinished. `causes`: layer → fault, for the first fault and for the
      * layers that it needs. `is_harmless`: the plan of `fix` has no loss. `watch`: the first fault as in plan/fault.h. `repairs`:
      * those of its finding. `has_other`: another fault has a runbook. `wait`: {text, ms}, if only time may be missing.
-     * `is_first_try`: as in struct finding. `values`: see round_role.seen_parts. `untested`: see diagnosis_untested */
+     * `is_first_try`: as in struct finding. `values`: see round_role.seen_parts. `untested`: see diagnosis_untested.
+     * `has_symptom`: a finding has `is_symptom` */
     const struct val *seen;
     const char *brief, *full; /* its screens */
     /* The clusters whose turn comes next after the last look at the whole site, and its monotonic time. See look_at_next */

@@ -399,6 +399,9 @@ static enum round_end end_round(const struct round *o, int status, bool is_inter
     const bool is_over = !status || (is_incomplete && (!task->way || !val_len(o->named)));
     if (is_over && o->role.approval)
         map_put(r->spent, o->role.approval, r);
+    val_map_set(r->arena, r->finished, task->runbook, val_bool(r->arena, is_over));
+    for (struct decision *d = r->decisions; is_over && d < r->decisions + r->ndecisions; d++)
+        d->is_spent |= d->used_in && d->used_in == val_len(r->runs);
     if (!status || is_incomplete)
         repair_spend_files(r, task);
     if (is_interrupted && (!status || is_incomplete || is_outdated)) {
@@ -430,6 +433,7 @@ enum round_end repair_run_round(struct repair *r, const struct task_of_round *ta
     struct app *c = &o.app;
     struct val *run = describe_task(a, task);
     char *argv[] = {arena_strdup(a, task->run ? task->run : task->runbook), NULL};
+    val_map_set(a, r->finished, task->runbook, val_bool(a, false));
     if (task->approval)
         map_put(r->taken, task->approval, r);
     repair_print(r, "\n");

@@ -229,11 +229,12 @@ static const struct field finding_fields[] = {
      "`fix` = { runbook = NAME, inputs = { … } } and `severity` (default: the severity of the finding). "
      "Beside a `fix`, `advice` is the cheaper repair, so quorate repair stops for it. With `only_before_loss = true`, it stops "
      "only if the plan has a loss. "
-     "`first_try` = { fix, advice, evidence, alternatives } replaces these keys if its plan has no loss. "
+     "`first_try` = { fix, advice, only_before_loss, evidence, alternatives } replaces these keys if its plan has no loss. "
      "quorate repair runs it only once, and not if --approve names the other runbook. "
      "diagnose shows the first fix in `alternatives` that it can plan, but quorate repair never runs it. "
      "A runbook also gets each of the fix's `offered_inputs` that it declares. Its first input of the type node gets `member`. "
      "With `wait` = { text, timeout }, quorate repair first waits for this event, such as 'the end of the election'. "
+     "With `is_lasting = true`, it does not wait after a run for the fault to end by itself. "
      "After a warning with `wait`, it ends with 0 only if the warning ends in time. "
      "`fix` can also be a list. quorate then uses the first fix that applies. An optional second result is a list of "
      "texts about facts that the finding could not check", NULL, NULL},

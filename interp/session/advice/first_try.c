@@ -52,6 +52,7 @@ void vet_first_tries(struct vetter *v, struct findings *all, const struct words 
         f->refusal = (struct remedy){0};
         f->repair = r.fix;
         f->is_accepted = true;
-        f->has_loss = f->only_before_loss = false;
+        f->has_loss = false;
+        f->only_before_loss = f->first_try->only_before_loss;
     }
 }

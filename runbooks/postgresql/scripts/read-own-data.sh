@@ -1,12 +1,13 @@
 #!/bin/sh
 # Prints as JSON the size of this member's data, and why a copy of it would not fit. If this running member has parted from
-# another one at the position FORK, it also counts the commits since then.
+# another one at the position FORK, it also counts the commits since then. With COUNTS_TABLES, it also measures the tables.
 # shellcheck disable=SC2034 # the included functions read these variables
 set -e
 . quorate/service.sh # include
 . ./lib/folders.sh # include
 . ./lib/json.sh # include
 . ./lib/records.sh # include
+. ./lib/session.sh # include
 
 most_bytes=$((256 << 20))
 
@@ -25,7 +26,19 @@ add_commits() {
   [ "$start" = "$FORK" ] || add '"at_least": true'
 }
 
+# A database that does not answer leaves the numbers unknown. pg_relation_size waits for a lock.
+add_tables() {
+  databases=$(query -c 'select datname from pg_database where datallowconn' 2>/dev/null) || return 0
+  tables=$(printf '%s\n' "$databases" | while IFS= read -r database; do
+    PGDATABASE=$database query -F ' ' -c "set lock_timeout = '2s'" -c "select count(*), coalesce(sum(pg_relation_size(oid)), 0)
+      from pg_class where relkind = 'r' and oid >= 16384" </dev/null 2>/dev/null || exit
+  done) || return 0
+  add "$(echo "$tables" | awk '{ tables += $1; bytes += $2 }
+    END { printf "\"tables\": %.0f, \"table_bytes\": %.0f", tables, bytes }')"
+}
+
 [ -e "$PGDATA/PG_VERSION" ] || finish 0
+[ "${COUNTS_TABLES-}" != true ] || add_tables
 folders=$(list_folders "$PGDATA") version=$(read_version)
 sizes=$(each_folder print_size)
 wal=$(du -sk "$PGDATA/pg_wal/" 2>/dev/null | cut -f 1)

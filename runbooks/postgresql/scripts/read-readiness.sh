@@ -42,7 +42,8 @@ try_login() (
   elif [ "$lack" ] && ! $is_borrowed; then
     # A refused login fills the server's log, so only a member without room for a copy tries that of pg_rewind. It needs
     # an ordinary connection, and four functions: https://www.postgresql.org/docs/15/app-pgrewind.html
-    may_rewind=$("$BIN/psql" -XAtw -d "$login host=$2 port=$3" -c "select bool_and(has_function_privilege(f, 'execute'))
+    may_rewind=$("$BIN/psql" -XAtw -d "$login host=$2 port=$3 target_session_attrs=any" -c "
+      select bool_and(has_function_privilege(f, 'execute'))
       from unnest(array['pg_ls_dir(text, boolean, boolean)', 'pg_stat_file(text, boolean)', 'pg_read_binary_file(text)',
         'pg_read_binary_file(text, bigint, bigint, boolean)']) as f" 2>/dev/null) || may_rewind=f
   fi

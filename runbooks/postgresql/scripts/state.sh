@@ -71,6 +71,7 @@ if [ "$answer" ]; then
     # After a restart, the server does not know the end of the WAL that it has received.
     [ "$position" ] || ! find_last_wal || position=$end
   fi
+  case $others in *'"listen_addresses" : ['*) add_sockets "$port" ;; esac
   add "$others, $health, \"position\": ${position:-null}"
   report 0
 fi
@@ -116,8 +117,10 @@ find_closed_folder() {
   while [ "$1" ] && [ ! -e "$1" ]; do set -- "${1%/*}"; done
   [ -d "$1" ] && [ ! -x "$1" ] && echo "$1"
 }
+! has_service_start_failed || add '"has_failed_start": true'
 if guarding=$(describe_guard); then
   explain "$guarding"
+  ! $is_member_fenced || add_text forced_by postgresql/reinstate
   $is_member_fenced || add_text start "$(print_start_command)"
 elif $is_member_fenced; then
   explain "the unit $unit is fenced"

@@ -21,9 +21,7 @@ print_reader_settings() {
 
 has_log=$(option appendonly no)
 if has_data_in_memory; then
-  if [ "$(field aof_enabled)" = 1 ]; then has_log=yes; else has_log=no; save_snapshot; fi
-  data=$(read_setting dir || echo "$data")
-  lines="$lines${newline}dbfilename $(setting dbfilename dump.rdb)"
+  complete_files
   [ "$(list_data_files)" ] || fail "$data lacks the files that Redis has written. Correct the setting 'data'."
 fi
 cd "$data"

@@ -32,6 +32,9 @@ list_events() {
   case $refusals in *READONLY*) echo "$now clients send writes to this replica (READONLY)" | name_source INFO ;; esac
 }
 
+if [ -s "$log_file" ] && ! tail -c 400000 "$log_file" | mask_log | grep -aqE '^[0-9]+:([A-Z] |signal-handler)'; then
+  fail "quorate does not know the format of $log_file"
+fi
 echo '{'
 refusals=$([ -z "$is_up" ] || list_refusals || true)
 printf '%s\n' "$refusals" | sed '/READONLY/d; /^$/d' | report_list refusals

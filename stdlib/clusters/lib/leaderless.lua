@@ -2,7 +2,17 @@
 
 local members, checks, text = library "clusters/members", library "clusters/checks", library "common/text"
 local losses, memory, unread = library "clusters/losses", library "clusters/memory", library "clusters/unread"
-local server_log, sides = library "clusters/server_log", library "clusters/sides"
+local server_log, sides, start = library "clusters/server_log", library "clusters/sides", library "clusters/start"
+local sources = library "clusters/sources"
+
+local promotion_risk = "A promotion can lose the newest writes."
+
+-- Joins the sentences that are not nil or false. Returns nil without any.
+local function join(...)
+  local parts = list{}
+  for i = 1, select("#", ...) do parts[#parts + 1] = select(i, ...) or nil end
+  return parts[1] and table.concat(parts, " ")
+end
 
 local function runbooks(c) return not members.find_manager(c) and c.runbooks or {} end
 
@@ -12,6 +22,8 @@ local function fixes(names, inputs)
 end
 
 local function advise_followers(c)
+  local outside = find(c.following, function(member) return sources.is_outside(c, member) end)
+  if outside then return sources.advise(c, outside) end
   local follow = members.subject(c.following, "follows", "follow")
   local hidden = members.names(c, function(m) return m.unreachable end)
   if hidden[1] then
@@ -33,10 +45,12 @@ local function advise_choice(c)
   -- A stopped server without data, as on a new machine, is not a side of a choice.
   local rivals = members.names(c, function(m) return m.role ~= "down" or not members.has_no_data(c, m) end)
   if sides.describe_databases(c, rivals) then
-    return "The members have different databases. Find out which one your clients need, and start or promote a member " ..
-      "that has it. A promotion needs --discard for the others."
+    return "The members have different databases. Find out which one your clients need. A promotion needs --discard for " ..
+      "the others."
   elseif not diverged[1] then
-    return "No member with a known position is eligible. Start an eligible member, or name the member to promote yourself."
+    local eligible = filter(c.down, function(member) return c.members[member].eligible ~= false end)
+    return join("No member with a known position is eligible.", start.advise_start(c, eligible, ", if you can"),
+                "A promotion needs the name of its member.")
   end
   local running = members.best(c, c.alone)
   local others = running and filter(diverged, function(member)
@@ -56,33 +70,12 @@ local function advise_late(late)
     "another member, first stop " .. late .. ", so that the runbook can fence it."
 end
 
-local function starts_stale(m) return type(m.value) == "table" and m.value.starts_stale == true end
-
--- Returns the advice to start these members, or nil, and a warning about those that an earlier run has excluded.
-local function advise_start(c, names, purpose)
-  local excluded = filter(memory.excluded(c), function(member) return contains(names, member) end)
-  local others = filter(names, function(member) return not contains(excluded, member) end)
-  local replaced = filter(excluded, function(member) return memory.is_replaced(c.members[member]) end)
-  excluded = filter(excluded, function(member) return not contains(replaced, member) end)
-  local stale = filter(others, function(member) return starts_stale(c.members[member]) end)
-  if not c.alone[1] and #stale == #others then stale = list{} end -- no member has better data
-  others = filter(others, function(member) return not contains(stale, member) end)
-  local parts = list{}
-  parts[#parts + 1] = others[1] and "Start " .. text.few_names(others) .. purpose
-  parts[#parts + 1] = stale[1] and "Do not start " .. text.few_names(stale) ..
-    ". It can start empty or with old data, and the other members would copy this."
-  parts[#parts + 1] = replaced[1] and "Do not start " .. text.few_names(replaced) ..
-    " with the old data and settings, because another member has led since."
-  parts[#parts + 1] = excluded[1] and "Do not start " .. text.few_names(excluded) .. " with the old data and settings, if " ..
-    "another member has led since. Otherwise, start " .. text.plural(#excluded, "it.", "them.")
-  return parts[1] and table.concat(parts, " ")
-end
-
 local function advise_outdated(c)
   local later = members.names(c, function(m) return not memory.is_replaced(m) end)
-  return c.best .. " has the highest position, but another member has led in its place. Unless you have rebuilt " .. c.best ..
-    " since, it lacks the newer writes. In that case, start or promote " .. (later[2] and "one of " or "") ..
-    text.few_names(later) .. " instead."
+  local stopped = filter(later, function(member) return contains(c.down, member) end)
+  return join(c.best .. " has the highest position, but another member has led in its place. Unless you have rebuilt " ..
+                c.best .. " since, it lacks the newer writes, which " .. text.few_names(later) .. " can have.",
+              (start.advise_start(c, stopped, " instead")))
 end
 
 -- The event that a repair waits for, or nil. PostgreSQL's wal_receiver_timeout and Redis's repl-timeout are 60 s by default.
@@ -118,10 +111,12 @@ local function advise_unplaced(c, unplaced)
   local stopped = filter(c.down, function(member)
     return not c.members[member].unreachable and not members.is_empty(c, c.members[member])
   end)
-  local start = advise_start(c, stopped, " again, if you can. A promotion can lose the newest writes.")
-  return (start and start .. " Otherwise, find" or "Find") .. " out which member has the newest data. quorate cannot choose " ..
-    "one, because " .. members.describe_no_position(c, unplaced) .. "."
+  local first, may_start = start.advise_start(c, stopped, " again, if you can", promotion_risk)
+  return join(first, may_start and "Otherwise, find" or "Find", "out which member has the newest data. quorate cannot choose " ..
+                "one, because " .. members.describe_no_position(c, unplaced) .. ".")
 end
+
+local function list_with_data(c) return filter(c.down, function(member) return not members.is_empty(c, c.members[member]) end) end
 
 local function is_damaged(m) return m.role == "down" and not m.position and members.facts(m).crashed == true end
 
@@ -132,8 +127,9 @@ local function advise_single(c, member)
   if members.is_empty(c, m) or is_damaged(m) or members.facts(m).lacks_files then -- a start cannot help
     return not runbooks(c).repair and member .. " has no usable data. Check its mounts, or restore a backup." or nil, true
   end
-  local has_log = server_log.list_evidence(c, { member })[1] ~= nil
-  return "Start " .. member .. "." .. (has_log and " If it stops again, remove the cause that its log names." or ""), true
+  local has_log = not members.facts(m).has_failed_start and server_log.list_evidence(c, { member })[1] ~= nil
+  return join(start.advise_start(c, { member }, "") or "A start of " .. member .. " loses nothing.",
+              has_log and "If it stops again, remove the cause that its log names."), true
 end
 
 -- Returns the advice, and whether the promotion of `best` is the right repair.
@@ -151,12 +147,12 @@ local function advise(c)
     return advise_late(late), c.best == late
   elseif c.following[1] then
     return advise_followers(c)
+  elseif members.is_single(c) and sources.is_outside(c, c.alone[1]) then
+    return sources.advise(c, c.alone[1]), true
   elseif c.kind == "primary" and all(c.members, is_damaged) then
     return not runbooks(c).repair and "No member has usable data. Check the mounts, or restore a backup." or nil, true
   elseif not c.alone[1] and not any(c.members, function(m) return m.position end) then
-    local needs_care = memory.excluded(c)[1] or any(c.members, starts_stale)
-    return (needs_care and advise_start(c, c.down, ".") or "Start the members.") ..
-      " quorate knows no position, so it cannot choose a member to promote.", true
+    return join(start.advise_start(c, c.down, ""), "quorate knows no position, so it cannot choose a member to promote."), true
   elseif checks.majority_answers(c, { promotes = c.best or c.alone[1] or c.down[1] }) then
     if members.is_single(c) then
       local fault = c.faulty[1] and c.members[c.faulty[1]].faults[1]
@@ -176,21 +172,20 @@ local function advise(c)
   if stopped[1] then
     local are_damaged = all(stopped, function(member) return is_damaged(c.members[member]) end)
     local first = are_damaged and text.few_names(stopped) .. " cannot start, and quorate cannot read the data." or
-      advise_start(c, stopped, ", so that quorate can read " .. text.plural(#stopped, "its", "their") .. " data.")
-    return first .. " A promotion of " .. c.best .. " can lose confirmed writes, and needs --discard.", true
+      start.advise_start(c, list_with_data(c), ", so that quorate can read the data")
+    return join(first, "A promotion of " .. c.best .. " can lose confirmed writes, and needs --discard."), true
   end
   if members.size(c) > count(c.members) then
-    local down = filter(c.down, function(member) return not memory.describe_exclusion(c, member) end)
-    return "The members know " .. members.size(c) .. " voters, but the site has only " .. count(c.members) .. ". Start " ..
-      (down[1] and text.few_names(down) .. " or " or "") .. "the other voters, until " .. members.needed(c) .. " run.", true
+    return join("The members know " .. members.size(c) .. " voters, but the site has only " .. count(c.members) .. ".",
+                "At least " .. members.needed(c) .. " must run, so look for the others.",
+                (start.advise_start(c, c.down, ""))), true
   end
-  local with_data = filter(c.down, function(member) return not members.is_empty(c, c.members[member]) end)
+  local with_data = list_with_data(c)
   local has_all = all(with_data, function(member) return members.covers(c, c.members[c.best], c.members[member]) end)
-  local start = advise_start(c, with_data, " again, if you can. " ..
-                               (has_all and "Then no promotion is needed." or "A promotion can lose the newest writes."))
-  if runbooks(c).repair then return start or nil, true end
-  return (start and start .. " " or "") .. "To promote " .. c.best .. ", write a runbook with 'promotes', and name it under " ..
-    "'repair' in the site."
+  local first = start.advise_start(c, with_data, " again, if you can",
+                                   has_all and "After a start, no promotion is needed." or promotion_risk)
+  if runbooks(c).repair then return first or nil, true end
+  return join(first, "To promote " .. c.best .. ", write a runbook with 'promotes', and name it under 'repair' in the site.")
 end
 
 return { runbooks = runbooks, fixes = fixes, advise = advise, awaited = awaited, candidates = candidates }

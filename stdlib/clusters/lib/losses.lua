@@ -4,7 +4,7 @@
 --   possible  it may have more than quorate can read or compare. The plan names this loss, and the step needs approval
 
 local members, memory, text = library "clusters/members", library "clusters/memory", library "common/text"
-local sides = library "clusters/sides"
+local sides, start = library "clusters/sides", library "clusters/start"
 local lib = {}
 
 -- The member with the data that it had when its step first began. The step itself can change or hide this data.
@@ -18,6 +18,12 @@ end
 -- The data that counts for a promotion. A restore from a snapshot can lower the position, and a late write can raise it.
 function lib.candidate(c, name)
   local now, before = c.members[name], lib.as_begun(c, name)
+  local data_end = now.role == "down" and now.position and members.facts(now).data_end
+  if data_end and before == now and not members.reaches(now.position, data_end) then -- its position is that of a checkpoint
+    now = copy(now)
+    now.position = data_end
+    return now
+  end
   local has_risen = now.position and
     (not before.position or now.history == before.history and members.reaches(now.position, before.position) and
        not members.reaches(before.position, now.position))
@@ -169,7 +175,9 @@ local function describe_pair(c, with, name, keeper)
       (is_reversed and ". A promotion has replaced " .. keeper .. ", so this can give up all writes since then" or "")
   end
   if m.role ~= "down" or members.is_exact(m) or not with.promotes then return facts end
-  return facts .. ". " .. name .. " can have the newest writes. To keep them, start it so that its position can be read"
+  local way = start.object(c, name) and "run diagnose, because its start is not safe" or
+    "start it so that its position can be read"
+  return facts .. ". " .. name .. " can have the newest writes. To keep them, " .. way
 end
 
 -- The members that the step needs in --discard, each with the evidence. A member that is only ahead is listed if it is discarded.

@@ -48,11 +48,21 @@ local function describe_written(own)
   return amount .. " since they parted" .. (has_time and ", the last at " .. own.last or "")
 end
 
+local function describe_tables(read)
+  if not math.tointeger(read.tables) or not math.tointeger(read.table_bytes) then return nil end
+  local rows = read.table_bytes == 0 and " without rows" or " with " .. text.bytes(read.table_bytes) .. " of rows"
+  return read.tables .. text.plural(read.tables, " table", " tables") .. rows
+end
+
+-- Whether the member has no data, or only empty tables.
+function lib.is_bare(c, name) return members.has_no_data(c, c.members[name]) or read_own_data(c, name).table_bytes == 0 end
+
 -- Returns a text such as "82 commits since they parted, the last at 02:14:07, 31 MB", or nil.
 function lib.describe(c, name, names)
   local own, phrases = count_written(c, name, names), list{}
   phrases[#phrases + 1] = members.facts(c.members[name]).is_empty == true and "no data of users" or nil
   phrases[#phrases + 1] = own and describe_written(own)
+  phrases[#phrases + 1] = not phrases[1] and describe_tables(read_own_data(c, name)) or nil
   phrases[#phrases + 1] = members.evidence_text(c.members[name], read_own_data(c, name).bytes)
   return phrases[1] and table.concat(phrases, ", ")
 end
@@ -66,7 +76,8 @@ local function choose_measure(c, names)
   end
   local function count_keys(name) return tonumber(members.facts(c.members[name]).keys) end
   local function count_bytes(name) return tonumber(members.facts(c.members[name]).data_bytes or read_own_data(c, name).bytes) end
-  for _, measure in ipairs { count_writes, measure_wal, count_keys, count_bytes } do
+  local function measure_tables(name) return tonumber(read_own_data(c, name).table_bytes) end
+  for _, measure in ipairs { count_writes, measure_wal, count_keys, measure_tables, count_bytes } do
     if all(names, measure) then return measure end
   end
   return function() return 0 end

@@ -1,7 +1,8 @@
--- The cheapest repair of a primary with replicas: the start of the stopped primary. It is safe if no other member can have been
--- promoted, or has newer data. The preconditions of the runbook in `value.started_by` add what only the system knows.
+-- The start of a stopped member. It is the cheapest repair, but a former leader leads again, and its followers copy it.
+-- All advice to start a member passes `object`. The preconditions of the runbook in `value.started_by` add what only the system
+-- knows.
 
-local members, memory = library "clusters/members", library "clusters/memory"
+local members, memory, text = library "clusters/members", library "clusters/memory", library "common/text"
 local lib = {}
 
 local function can_have_led(m)
@@ -10,15 +11,61 @@ local function can_have_led(m)
   return m.role ~= "alone"
 end
 
+local function has_data_that_counts(c, m)
+  return not members.has_no_data(c, m) and not (m.role == "down" and memory.is_replaced(m))
+end
+
 local function has_newer_data(c, m, own)
-  if members.has_no_data(c, m) or m.role == "down" and memory.is_replaced(m) then return false end
-  if members.facts(own).last_stop == "unknown" then return true end -- a power cut can have cost it its last writes
   if members.has_no_data(c, own) or members.is_other_database(m, own) then return true end
   if m.history and own.history and m.history ~= own.history then return not members.contains(c, own, m) end
   if not members.is_exact(own) or m.position == nil then return false end
   local data_end = members.facts(own).data_end -- a position can name the beginning of the last record
   if data_end then return not members.reaches(data_end, m.position) end
   return not members.contains(c, own, m)
+end
+
+-- A promotion begins a new history. Without histories, only exact positions show that it has had no writes.
+local function can_have_led_since(c, m, own)
+  if not can_have_led(m) then return false end
+  if m.history and own.history then return m.history ~= own.history and not members.contains(c, own, m) end
+  return not (members.is_exact(m) and members.contains(c, own, m))
+end
+
+local function object_by_roles(c, name)
+  local leaders, late = members.with_role(c, "leading"), memory.late_members(c, name)[1]
+  if leaders[1] then return members.subject(leaders, "leads", "lead") end
+  if c.following[1] then return members.subject(c.following, "follows", "follow") .. " a leader" end
+  if c.unknown[1] then return text.few_names(c.unknown) .. " may lead" end
+  return late and memory.describe_promotion(c, late)
+end
+
+local function object_by_data(c, name)
+  local own = c.members[name]
+  local others = members.names(c, function(m, other) return other ~= name and has_data_that_counts(c, m) end)
+  local function is_stale(member) return members.facts(c.members[member]).starts_stale end
+  if is_stale(name) and not all(others, is_stale) then
+    return "it can start empty or with old data, and the other members would copy this"
+  end
+  local newer = find(others, function(other) return has_newer_data(c, c.members[other], own) end)
+  if newer and members.has_no_data(c, own) then return "it has no data, and the other members would copy this" end
+  if newer and (c.members[newer].forks or {})[own.history or ""] then return "another member has led since" end
+  if newer then return newer .. " has data that it lacks" end
+  local rival = find(others, function(other) return can_have_led_since(c, c.members[other], own) end)
+  return rival and "quorate cannot exclude that " .. rival .. " has led since", rival ~= nil
+end
+
+-- Returns why the stopped member must not start with its data and settings, or nil. The second result is true for a mere doubt.
+function lib.object(c, name)
+  local own = c.members[name]
+  if members.is_single(c) or c.kind == "primary" and members.facts(own).starts_as == "replica" then return nil end
+  if memory.is_replaced(own) and not all(c.members, memory.is_replaced) then return "another member has led since" end
+  if c.kind == "primary" then
+    local why = object_by_roles(c, name)
+    if why then return why end
+    return object_by_data(c, name)
+  end
+  if members.has_no_data(c, own) then return "it has no data, and can form an empty cluster" end
+  return memory.fact(own, "attested") and memory.describe_exclusion(c, name) or nil
 end
 
 -- Returns the stopped primary that quorate starts before any other repair, or nil.
@@ -29,36 +76,113 @@ function lib.find_member(c)
   local facts = members.facts(own)
   local is_offered = facts.starts_as == "primary" and type(facts.started_by) == "string" and facts.last_stop ~= nil
   if not is_offered or facts.starts_stale or own.role ~= "down" or members.is_unconfirmed(own) then return nil end
-  local newer = members.names(c, function(m, name) return name ~= suspects[1] and has_newer_data(c, m, own) end)
-  return not newer[1] and suspects[1] or nil
+  -- A power cut can have cost it its last writes.
+  local may_lack_writes = facts.last_stop == "unknown" and
+    any(c.members, function(m) return m ~= own and has_data_that_counts(c, m) end)
+  return not may_lack_writes and not lib.object(c, suspects[1]) and suspects[1] or nil
 end
 
--- Returns the fixes that start a stopped member, and a text for each member that only a person can start.
+local function describe_purpose(c, name)
+  local is_fenced = members.facts(c.members[name]).unfenced_by
+  return (is_fenced and "To remove the fence of " .. name .. " and start it" or "To start " .. name) ..
+    (members.is_single(c) and "" or " instead of a promotion")
+end
+
+-- The runbook that starts the member as a fix, or nil.
+local function find_runbook(c, name)
+  local facts = members.facts(c.members[name])
+  local runbook = facts.unfenced_by or facts.started_by
+  return type(runbook) == "string" and { runbook = runbook, inputs = { node = name }, advice = describe_purpose(c, name) } or nil
+end
+
+local function may_lead(c, name) return c.kind == "primary" and members.facts(c.members[name]).starts_as ~= "replica" end
+
+-- The likely leader comes first. After a crash, its position can seem to be behind.
+local function order(c, names)
+  return sorted(names, function(name)
+    local m = c.members[name]
+    if members.facts(m).starts_as == "primary" then return 0 end
+    if m.at_least then return 1 end
+    return name == c.best and 2 or 3
+  end)
+end
+
+-- Sorts these stopped members into { allowed, refused = { name, why }, doubtful }. Only one allowed member can lead.
+local function judge(c, names)
+  local verdict, has_leader = { allowed = list{}, refused = list{}, doubtful = list{} }, false
+  for _, name in ipairs(order(c, names)) do
+    local why, is_doubt = lib.object(c, name)
+    if why and is_doubt then
+      verdict.doubtful[#verdict.doubtful + 1] = name
+    elseif why then
+      verdict.refused[#verdict.refused + 1] = { name = name, why = why }
+    elseif not (has_leader and may_lead(c, name)) then
+      verdict.allowed[#verdict.allowed + 1], has_leader = name, has_leader or may_lead(c, name)
+    end
+  end
+  return verdict
+end
+
+local function describe_objections(c, verdict)
+  local parts = map(take(verdict.refused, 2), function(one)
+    local is_role_known = c.kind == "majority" or members.facts(c.members[one.name]).starts_as
+    return "Do not start " .. one.name .. (is_role_known and "" or " as the leader") .. ", because " .. one.why .. "."
+  end)
+  if verdict.doubtful[1] and not any(verdict.allowed, function(name) return may_lead(c, name) end) then
+    local suspects = members.names(c, function(m) return m.role == "down" and can_have_led(m) end)
+    local lost = filter(suspects, function(name) return c.members[name].unreachable end)
+    parts[#parts + 1] = lost[1] and "Repair the network to " .. text.few_names(lost) .. ", or keep the clients away from " ..
+      "each machine that boots."
+    parts[#parts + 1] = "quorate cannot tell which of " .. text.few_names(suspects) .. " has led last, and only that member " ..
+      "may lead again. Read their logs and settings."
+  end
+  return parts
+end
+
+function lib.describe_failed_start(c, name)
+  if not members.facts(c.members[name]).has_failed_start then return nil end
+  return "The last start of " .. name .. " has failed. Remove the cause that its log names."
+end
+
+-- Returns the advice for the start of these stopped members, or nil. `purpose` continues the sentence "Start NAME", and `reason`
+-- follows it. A member with a runbook gets no such sentence, because `list_ways` has its fix. The second result says whether
+-- one of them may start.
+function lib.advise_start(c, names, purpose, reason)
+  local verdict, parts = judge(c, names), list{}
+  for _, name in ipairs(take(verdict.allowed, 3)) do parts[#parts + 1] = lib.describe_failed_start(c, name) end
+  local by_hand = filter(verdict.allowed, function(name) return not find_runbook(c, name) end)
+  parts[#parts + 1] = by_hand[1] and (parts[1] and "Then start " or "Start ") .. text.few_names(sorted(by_hand)) .. purpose .. "."
+  if not parts[1] and verdict.allowed[1] and not members.is_single(c) then
+    parts[1] = "A start of " .. text.few_names(sorted(verdict.allowed)) .. " is the cheapest repair."
+  end
+  parts[#parts + 1] = verdict.allowed[1] and reason or nil
+  parts = concat(parts, describe_objections(c, verdict))
+  return parts[1] and table.concat(parts, " "), verdict.allowed[1] ~= nil
+end
+
+-- Returns the fixes that start a stopped member, and the command for each member that only a person can start.
 function lib.list_ways(c)
   local fixes, notes = list{}, list{}
-  local has_promotion = any(c.members, function(m) return memory.is_replaced(m) or memory.fact(m, "promotion") end)
-  local instead = members.is_single(c) and "" or " instead of a promotion"
-  local has_data = any(c.alone, function(member) return not members.has_no_data(c, c.members[member]) end)
-  local stopped = filter(c.down, function(member) return not (has_data and members.has_no_data(c, c.members[member])) end)
-  local primaries = filter(stopped, function(member) return members.facts(c.members[member]).starts_as == "primary" end)
-  local others = filter(stopped, function(member) return not contains(primaries, member) end)
-  for _, member in ipairs(take(concat(primaries, others), 3)) do
-    local facts, inputs = members.facts(c.members[member]), { node = member }
-    local may_start = not memory.describe_exclusion(c, member) and not members.find_manager(c)
-    local purpose = "To start " .. member .. instead
-    if type(facts.unfenced_by) == "string" and not has_promotion then
-      local advice = "To remove the fence of " .. member .. " and start it" .. instead
-      fixes[#fixes + 1] = { runbook = facts.unfenced_by, inputs = inputs, advice = advice }
-    elseif type(facts.started_by) == "string" and may_start then -- the runbook itself excludes a second leader
-      fixes[#fixes + 1] = { runbook = facts.started_by, inputs = inputs, advice = purpose }
-    elseif type(facts.start) == "string" and may_start and not has_promotion then
-      notes[#notes + 1] = purpose .. ", run this there: " .. facts.start
+  for _, name in ipairs(not members.find_manager(c) and take(judge(c, c.down).allowed, 3) or {}) do
+    local fix, command = find_runbook(c, name), members.facts(c.members[name]).start
+    fixes[#fixes + 1] = fix
+    if not fix and type(command) == "string" then
+      notes[#notes + 1] = describe_purpose(c, name) .. ", run this there: " .. command
     end
   end
   return fixes, notes
 end
 
--- Returns why a person must agree to the start, or nil after a crash.
+-- A fence that no run has set cannot know of a restore by hand. The runbook in `value.forced_by` promotes this member.
+function lib.describe_forced_start(c, name, cluster)
+  local runbook = members.facts(c.members[name]).forced_by
+  if type(runbook) ~= "string" or memory.is_replaced(c.members[name]) then return nil end
+  local first = c.leader and "the cluster gives up the writes of " .. c.leader .. ". Then stop " .. c.leader .. ", and " or ""
+  return "If " .. name .. " was restored on purpose, and must lead, " .. first .. "read this plan: " ..
+    suggest({ runbook = runbook, cluster = cluster, inputs = { node = name } })
+end
+
+-- Returns why a person must agree to the start, or nil after a crash. With a second result, the text is only a hint.
 function lib.advise(c, name)
   local facts = members.facts(c.members[name])
   if facts.unfenced_by or memory.describe_exclusion(c, name) then
@@ -66,6 +190,7 @@ function lib.advise(c, name)
       "A run has taken " .. name .. " out of the cluster, but no other member leads in its place"
     return work .. ". If a colleague continues this work, wait for its end."
   end
+  if facts.has_failed_start then return lib.describe_failed_start(c, name), true end
   if facts.last_stop == "crash" then return nil end
   local stop = name .. " was stopped cleanly"
   if facts.last_stop ~= "clean" then stop = "quorate does not know why " .. name .. " has stopped" end

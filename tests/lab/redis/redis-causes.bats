@@ -46,6 +46,28 @@ hold() {
 	on node1 "systemd-run -q -u holder bash -c 'for i in {1..$1}; do exec {fd}<>/dev/tcp/127.0.0.1/6379; done; sleep 900'"
 }
 
+@test "a role that a stranger has set is named, and never made permanent" {
+	cli replicaof 127.0.0.9 8886
+	type_in 'quorate repair --yes'
+	exits "$screen" 5
+	names "$screen" 'follows 127.0.0.9'
+	says_not "$screen" "set 'replicaof"
+	type_in 'quorate repair --approve redis/failover'
+	exits "$screen" 0
+	same 100 cli dbsize
+	cli set a b
+}
+
+@test "an optional address that came after the start is a fault" {
+	local address
+	address=$(address_of node1)
+	on node1 "sed -i 's/^bind .*/bind 127.0.0.1 -$address/' $config; systemctl stop $unit; ip address del $address/24 dev eth0
+		systemctl start $unit; ip address add $address/24 dev eth0"
+	shows 1 "does not listen at $address"
+	cli config set bind "'-$address 127.0.0.1'"
+	shows 0
+}
+
 @test "memory, connections and descriptors run out" {
 	is_quiet
 	cli config set maxmemory 500kb

@@ -18,16 +18,8 @@ repairs() {
 }
 approval() { said "$screen" | grep -oE "redis/$1@[0-9a-f]{8}" | tail -n 1; }
 
-# `crash` also begins a stop, which a slow host can finish cleanly before the kill.
-kill_primary() {
-	kept=$(contents node1)
-	printf '[Service]\nRestart=no\n' | on node1 "install -D -m 644 /dev/stdin /run/systemd/system/$unit.service.d/once.conf"
-	on node1 "systemctl daemon-reload; systemctl kill -s KILL $unit"
-	until_ 10 same 'down alone alone' roles
-}
-
 @test "repair starts a crashed primary, asks after a clean stop, and fails over if the start fails" {
-	kill_primary
+	lose_primary_now
 	repairs 0 --yes
 	says_not "$screen" 'ROUND 2'
 	works node1
@@ -38,12 +30,44 @@ kill_primary() {
 	same 'down alone alone' roles
 	repairs 0 --approve "$(approval start)"
 	works node1
-	kill_primary
+	lose_primary_now
 	on node1 'for file in /var/lib/redis/appendonlydir/*.incr.aof; do echo damaged | dd of=$file conv=notrunc; done'
 	repairs 5 --yes
 	tells 'ROUND 1 redis/start.* ROUND 2 redis/failover'
 	repairs 0 --approve "$(approval failover)" --approve redis/rejoin --yes
 	says_not "$screen" '^ROUND +[0-9]+ +redis/start'
+	works node2
+}
+
+@test "files that lack a write of the replicas start only on request, although they are newer and have all keys" {
+	cli node1 set first/1 changed
+	until_ 10 same changed cli node3 get first/1
+	lose_primary_now
+	on node1 'cd /var/lib/redis/appendonlydir; truncate -s -3 *.incr.aof; echo y | redis-check-aof --fix *.manifest'
+	repairs 5 --yes
+	tells 'other data \(100 keys\).* give_up=true.* redis/failover@'
+	same 'down alone alone' roles
+	same changed cli node2 get first/1
+	same '' each 'ls -d /var/lib/redis/side-* 2>/dev/null || true'
+	type_in 'quorate run redis/start --input give_up=true'
+	exits "$screen" 0
+	until_ 10 same value cli node2 get first/1
+}
+
+@test "a replica with keys wins against an empty primary that it cannot reach" {
+	kept=$(contents node1)
+	"$lab" sever node1 node2
+	"$lab" sever node1 node3
+	until_ 20 same 'primary alone alone' roles
+	cli node1 flushall
+	repairs 5 --yes
+	tells 'To keep the data of node2'
+	says_not "$screen" redis/rejoin
+	quorate_start resolving repair --yes --approve redis/resolve --approve redis/rejoin --input primary=node2
+	once resolving 90 same primary role node2
+	"$lab" heal node1 node2 node3
+	quorate_end resolving
+	exits resolving 0
 	works node2
 }
 

@@ -8,10 +8,11 @@
 
 unread_mark='quorate: unread'
 
-# print_journal_records COUNT MATCH…
+# print_journal_records COUNT MATCH…: the newest records. Without --reverse, systemd 252 gives the oldest ones since that time.
 print_journal_records() {
-  timeout 10 journalctl --quiet --no-pager --output json --output-fields MESSAGE,PRIORITY \
-    ${since:+--since "@$since"} --lines "$@"
+  records=$(timeout 10 journalctl --quiet --no-pager --output json --output-fields MESSAGE,PRIORITY --reverse \
+    ${since:+--since "@$since"} --lines "$@") || return
+  [ -z "$records" ] || printf '%s\n' "$records" | tac
 }
 
 # The classes of warnings. A line of no class counts, so an unknown problem is shown.

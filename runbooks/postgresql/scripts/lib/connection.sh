@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# A part of state.sh. Finds the connection of a WAL receiver. The member that sends the WAL lists it under `connections`.
+# A part of state.sh. Finds the server's sockets. The member that sends the WAL lists a receiver under `connections`.
 
 # find_connection PID: prints the local end of the connection of this process. ss needs 40 ms, so it is the second choice.
 find_connection() {
@@ -22,4 +22,12 @@ find_ipv4_connection() {
   line=${line#*: } line=${line%% *}
   address=$((0x${line%:*}))
   echo "$((address & 255)).$((address >> 8 & 255)).$((address >> 16 & 255)).$((address >> 24)):$((0x${line#*:}))"
+}
+
+# add_sockets PORT: adds the addresses at which a program listens on this port. The server starts if it gets one of its addresses:
+# https://www.postgresql.org/docs/15/runtime-config-connection.html#GUC-LISTEN-ADDRESSES
+add_sockets() {
+  sockets=$(ss -Hltn "sport = :$1" 2>/dev/null) || return 0
+  add "\"sockets\": [$(echo "$sockets" | awk 'NF {
+    sub(/(%.*)?:[0-9]+$/, "", $4); gsub(/[][]/, "", $4); printf "%s\"%s\"", (NR > 1 ? ", " : ""), $4 }')]"
 }

@@ -4,6 +4,7 @@
 # The first rule that fits a line decides. A rule has a topic, the number of lines from which it counts, and a pattern.
 # A line without a rule is severe if it is FATAL or PANIC, or a repeated ERROR of a worker.
 #   none     harmless
+#   stop     severe only while the server is down. Each line of a start that has not ended has this topic
 #   crash    stays after the next start, because it explains this start
 #   memory   the same
 #   link, archive, writes: severe only while the member does not stream, does not archive, or leads
@@ -13,6 +14,8 @@ none 0 ^FATAL: (terminating (logical|walreceiver process)|connection to client l
 none 0 ^FATAL: (unsupported frontend|no PostgreSQL user name|invalid (frontend|startup|message)|using recovery command file)
 none 0 ^FATAL: (no pg_hba.conf entry for|pg_hba.conf rejects) replication|^FATAL: terminating connection because protocol
 none 0 ^ERROR: (canceling autovacuum|could not open file .* for (reading|writing)|requested WAL segment)
+none 0 ^LOG: (starting PostgreSQL|listening on|database system (is|was) |redo |(redirecting|ending) log output|connection )
+none 0 ^LOG: (aborting startup|terminating any other|startup process .* exited|shutting down|received .* shutdown|checkpoint (starting|complete))
 link 1 ^FATAL: .*(primary server|the primary|WAL stream|end-of-streaming|walreceiver|connection string|between the primary)
 link 1 ^LOG: (new timeline .* (forked off|is not a child)|recovery has paused)|^WARNING: hot standby is not possible
 archive 1 ^(LOG|FATAL): archive command |^WARNING: (archiving write-ahead log file|archive_mode enabled)
@@ -58,6 +61,11 @@ judge_log() {
       gsub(/password=[^ ]*/, "password=...", text); gsub(/:\/\/[^ ]*@/, "://...@", text)
       return text
     }
+    # An unknown line can have a value without quotes after its colon. An error of the system has none.
+    function cut_value(text) {
+      if (text !~ /^could not /) sub(/: [^"].*/, ": ...", text)
+      return text
+    }
     # The output of archive_command has no known form, so each word that can be a key is masked.
     function mask_output(text,   word, count, i) {
       count = split(mask(text), word, " "); text = ""
@@ -91,14 +99,15 @@ judge_log() {
     function forget(pattern,   i) { for (i = oldest + 1; i <= count; i++) if (topic_of[i] ~ pattern) topic_of[i] = "none" }
     function follow_event(message,   word) {
       if (message ~ /^starting PostgreSQL/) {
-        is_new = 1; if (state == "running") forget("^(server|settings|stop|link|archive|writes)$")
+        is_new = is_starting = 1; forget("^(server|settings|stop|link|archive|writes)$")
       } else if (message ~ /^entering standby mode/ && is_new && state == "running") oldest = count
-      else if (message ~ /^database system is ready to accept/) { is_new = 0; forget("writes") }
+      else if (message ~ /^database system is ready to accept/) { is_new = is_starting = 0; forget("writes|stop") }
+      else if (message ~ /^database system is shut down/) is_starting = 1
       else if (message ~ /^received SIGHUP/) forget("settings")
       else if (message ~ /^(started streaming WAL|selected new timeline|parameter "primary_conninfo" changed)/) forget("link")
       else if (message ~ /^background worker ".*" .* exited with exit code 1/ && split(message, word, "\""))
         blame_worker(word[2])
-      else if (message ~ /^(statement|duration|execute [^:]*): /) is_statement[beginning] = 1
+      else if (message ~ /^(statement|duration|execute [^:]*): /) { is_statement[beginning] = 1; is_starting = 0 }
     }
     function judge(level, message,   line, i) {
       line = level ": " message; latest = 0
@@ -108,6 +117,7 @@ judge_log() {
       for (i = 1; i <= rules && line !~ rule_pattern[i]; i++) continue
       if (i <= rules) { if (rule_topic[i] != "none") keep(rule_topic[i], rule_minimum[i], line) }
       else if (level == "FATAL") keep("server", 1, line)
+      else if (is_starting && level ~ /^(LOG|WARNING)$/) keep("stop", 1, level ": " cut_value(message))
       else if (level == "ERROR") error = line
       if (level == "ERROR") kept_error = latest
       if (latest && line ~ /nextval: reached/) lines[latest] = lines[latest] " (give it and its column a larger type or limit)"
@@ -145,7 +155,7 @@ judge_log() {
       # Other hints can destroy data, such as the advice to remove backup_label.
       hints = "^(You (might|may) need to (increase|raise)|Consider increasing|Increase |Check free disk|Please REINDEX)"
       workers = "^(automatic (vacuum|analyze)|while (scanning|vacuuming|truncating|cleaning)|writing block" \
-        "|processing remote data)"
+        "|processing remote data|line [0-9]+ of configuration file)"
       foreign_quotes = "\302\253|\302\273|\342\200\234|\342\200\235|\342\200\236"
       role = ENVIRON["LOG_ROLE"]
       for (n = split(ENVIRON["LOG_RULES"], row, "\n"); rules + 1 < n; ) {
@@ -154,8 +164,13 @@ judge_log() {
       }
     }
     # A line without a time counts only for a stopped server.
+    $2 !~ /^@/ { if ($1 > 0) has_time = 1; else lacks_time = 1 }
     state == "stopped" || $1 > now - 600 { times[++records] = $1; heads[records] = $2; texts[records] = $3 }
     END {
+      if (format == "json" && state == "running" && lacks_time && !has_time) {
+        print "log_line_prefix has no time, so quorate cannot tell which lines are new. Add %m to it" >"/dev/stderr"
+        exit 1
+      }
       for (n = 1; n <= records; n++) if ((record_time = times[n]) > times[records] - 600) read_record(heads[n], texts[n])
       for (n = oldest + 1; n <= count; n++) if (is_shown(n)) seen[kind_of[n]]++
       for (n = oldest + 1; n <= count; n++) {

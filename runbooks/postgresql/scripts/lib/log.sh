@@ -25,15 +25,24 @@ print_log_files() {
 split_log_records() {
   LC_ALL=C awk '
     function read_time(text,   n, year, month, days) {
-      if (match(text, /^[12][0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]\.[0-9]+ /)) {
+      if (match(text, /[12][0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]\.[0-9][0-9][0-9]/) &&
+          (RSTART == 1 || text !~ /[0-2][0-9]:[0-5][0-9]:/)) {
         is_utc = 1
-        return substr(text, 1, RLENGTH) + 0
+        return substr(text, RSTART, RLENGTH) + 0
       }
       if (!match(text, /[12][0-9][0-9][0-9]-[01][0-9]-[0-3][0-9] [0-2][0-9]:[0-5][0-9]:[0-9.]+/)) return time
       is_utc = substr(text, RSTART + RLENGTH, 4) ~ / (UTC|GMT)/
       split(substr(text, RSTART, RLENGTH), n, /[- :]/); year = n[1] - (n[2] + 0 < 3); month = (n[2] + 9) % 12
       days = year * 365 + int(year / 4) - int(year / 100) + int(year / 400) + int((153 * month + 2) / 5) + n[3] - 719469
       return days * 86400 + n[4] * 3600 + n[5] * 60 + n[6]
+    }
+    # Returns the position of the colon after the severity. log_line_prefix can also have a colon with two spaces.
+    function find_message(text,   at, more, head) {
+      for (at = index(text, ":  "); at; at += more + 2) {
+        head = substr(text, 1, at - 1); more = index(substr(text, at + 3), ":  ")
+        if (!more || head ~ /([A-Z][A-Z]|[^ -~]) ?$/ && head !~ /:[0-9.]+ (UTC|GMT|[A-Z][A-Z]?[A-Z]?T)$/) break
+      }
+      return at
     }
     function add(head, message) {
       if (message == "") return
@@ -80,12 +89,12 @@ split_log_records() {
       add_fields(field[12], field[14], field[15], field[16], field[19], field[20])
       next
     }
-    is_table || /^[ \t]|#011/ { next }
+    is_table || /^\t|#011/ || is_journal && /^ / { next }
     is_journal {
       time = read_time($0); source = $3; sub(/^[^:]*: /, "")
       if (source ~ /^(systemd|kernel)[:[]/) { add("@host", $0); next }
     }
-    (at = index($0, ":  ")) {
+    (at = find_message($0)) {
       if (!is_journal) time = read_time(substr($0, 1, at))
       add(substr($0, 1, at - 1), substr($0, at + 3))
       next

@@ -12,8 +12,9 @@ accept_login() {
 }
 
 # The server's own replication client looks for the database "replication" in ~/.pgpass.
+# A future primary is still a replica, so the role that the login asks for must not count.
 # ask_primary COMMAND [OPTION…]
-ask_primary() { "$BIN/psql" -XAtw -d "$login $primary replication=true dbname=replication" -c "$@"; }
+ask_primary() { "$BIN/psql" -XAtw -d "$login $primary replication=true dbname=replication target_session_attrs=any" -c "$@"; }
 
 name_role() (
   role=" user=postgres $login" role=${role##* user=}

@@ -23,6 +23,7 @@ can_skip_service_wait() {
 begin_service_start() { start_unit "$UNIT" 0 --no-block; }
 is_service_starting() { case $(unit_property "$UNIT" Job) in [1-9]*) ;; *) false ;; esac; }
 
+has_service_start_failed() { has_start_failed "$UNIT"; }
 print_start_command() { unit_command start "$UNIT"; }
 
 # stop_service SECONDS. After this time, the status is 124, and the stop continues.

@@ -35,6 +35,8 @@ select case
   'replay_paused', case when pg_is_in_recovery() then pg_is_wal_replay_paused() end,
   'listens_locally', regexp_split_to_array(current_setting('listen_addresses'), '[ ,]+')
     <@ array['', 'localhost', '127.0.0.1', '::1'],
+  'listen_addresses', case when current_setting('listen_addresses') !~ '^(|\*|localhost)$'
+    then regexp_split_to_array(btrim(current_setting('listen_addresses')), '[ ,]+') end,
   -- A default of the role postgres does not affect the clients.
   -- Neither does that of this database, if another one accepts writes.
   'read_only', case when current_setting('default_transaction_read_only')::boolean then
@@ -109,6 +111,9 @@ select :clients >= :client_limit * 0.8 or :blocked > 0 or :id_age > 1e9 or :'has
       where backend_type = 'client backend' group by usename, host, state order by count(*) desc limit 1),
     -- The head of a queue waits for no lock itself. A prepared transaction has the process 0.
     'queue', (select json_build_object('count', :blocked, 'pid', head, 'role', usename, 'state', state, 'age', holder.age,
+        'long_waits', (select count(*) from pg_locks as waiting join session using (pid)
+          where not granted and locktype not in ('advisory', 'virtualxid') and backend_type = 'client backend'
+            and (to_jsonb(waiting) ->> 'waitstart')::timestamptz < now() - interval '30 s'),
         'wait', (select coalesce(max(query_age), 0) from session where blockers <> '{}'))
       from (select unnest(blockers) from session) as blocker (head) left join session as holder on pid = head
       where :blocked > 0 and coalesce(holder.blockers, '{}') = '{}' order by holder.age desc nulls first limit 1),

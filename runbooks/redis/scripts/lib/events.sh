@@ -30,10 +30,6 @@ filter_log() {
     BEGIN { split(clock, word); shift = now - count_seconds(word[1], word[2], word[3], word[4]) }
     !match($0, /^[0-9]+:[A-Z] [^#*]* [#*] /) { next }
     { level = substr($0, RLENGTH - 1, 1); text = substr($0, RLENGTH + 1); last = shift + count_seconds($2, $3, $4, $5) }
-    $2 ~ /^[0-9]+-[0-9]+-[0-9]+T/ {
-      split($2, word, /[-T+Z]/)
-      last = shift + count_seconds(word[3], substr("JanFebMarAprMayJunJulAugSepOctNovDec", 3 * word[2] - 2, 3), word[1], word[4])
-    }
     text ~ /crashed by signal|ASSERTION FAILED|Guru Meditation/ { crashed = $1; time[++n] = last; said[n] = text; next }
     text ~ /oO0Oo/ { crashed = "" }
     # A server can start without an optional address.

@@ -59,8 +59,8 @@ report_log() {
   find_log_file
   events='Full resync from|sync: (receiving|Finished)|Successful partial|Ready to accept|REPLICAOF | MODE enabled'
   report clock "$clock"
-  if [ -f "$log_file" ]; then tail -c 100000 "$log_file"; else print_server_journal 500; fi |
-    grep -aE "^[0-9]+:[A-Z] [^#*]* (#|\\*.*($events|Connection with replica))" | mask_log | awk '
+  if [ -f "$log_file" ]; then tail -c 100000 "$log_file"; else print_server_journal 500; fi | mask_log |
+    grep -aE "^[0-9]+:[A-Z] [^#*]* (#|\\*.*($events|Connection with replica))" | awk '
       !/argv\[/ { line[++count] = $0 }
       END {
         printf "\"log\": ["

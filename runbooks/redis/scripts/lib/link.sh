@@ -88,6 +88,13 @@ explain_own_address() {
   esac
 }
 
+# Redis starts without an address that has a minus in `bind`, and does not try it again.
+misses_optional_address() {
+  case " $(setting bind) " in *" -$address "*) ;; *) return 1 ;; esac
+  sockets=$(ss -Hltn "sport = :$port" 2>/dev/null) && [ "$sockets" ] || return
+  case $sockets in *[\ []"$address"[]:]* | *' 0.0.0.0:'[0-9]* | *' *:'[0-9]*) return 1 ;; esac
+}
+
 # A primary that no replica reaches can have restarted empty, or with old data.
 warn_of_copy() {
   [ "$(field role)" = master ] && [ "$(field connected_slaves)" = 0 ] || return 0
@@ -159,5 +166,5 @@ explain_announcement() {
   [ "$(find_last "$other" master_replid:)" = "$(field master_replid)" ] || return 0
   find_replica "$address" "$primary_port" >/dev/null ||
     echo "$node does not know $primary as its replica at $address." \
-      "On $primary, set 'replica-announce-ip $address', and restart Redis."
+      "On $primary, set 'replica-announce-ip $address', and $(advise_restart)"
 }

@@ -285,6 +285,7 @@ report_ending() {
   echo "\"code\": $code, \"status\": $exit_status,"
   if [ "$ended" ] && ended=$(date -d "$ended" +%s 2>/dev/null); then echo "\"ago\": $(($(date +%s) - ended)),"; fi
   [ "$exit_status" = 1 ] || return 0
+  ! has_start_failed "$unit" || report has_failed_start yes
   # Redis writes this error to the journal. The line with >>> quotes the setting, which can be a password.
   mistake=$(print_journal "$unit" 30 | mask_log | awk '/^Start(ing|ed) / { line = why = "" } previous ~ /^>>> / { why = $0 }
     /^Reading the configuration file, at line [0-9]+$/ { line = $NF } { previous = $0 } END { print line, why }')

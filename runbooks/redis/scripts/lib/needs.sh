@@ -8,7 +8,8 @@ explain_command() {
   case $answer in NOPERM* | *'unknown command'*) name=$(echo "$1" | tr '[:lower:]' '[:upper:]') ;; esac
   case $answer in
   NOPERM*) echo "quorate may not send $name to $node. On $node, run and save 'ACL SETUSER ${user:-default} +$1'." ;;
-  *rename-command*) echo "$node has disabled $name. On $node, remove 'rename-command $name' from $config, and restart Redis." ;;
+  *rename-command*) echo "$node has disabled $name. On $node, remove 'rename-command $name' from $config, and" \
+    "$(advise_restart)" ;;
   *'unknown command'*) echo "$node does not know $name. Restart it after a change of rename-command, or upgrade it to 6.2." ;;
   esac
 }

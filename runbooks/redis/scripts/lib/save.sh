@@ -25,3 +25,10 @@ save_snapshot() {
     esac
   done
 }
+
+# Makes the files of a running server complete, and sets `has_log`, `data` and dbfilename as the server has them now.
+complete_files() {
+  if has_field aof_enabled 1; then has_log=yes; else has_log=no; save_snapshot; fi
+  data=$(read_setting dir || echo "$data")
+  lines="$lines${newline}dbfilename $(setting dbfilename dump.rdb)"
+}

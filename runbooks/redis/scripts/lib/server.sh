@@ -124,6 +124,12 @@ read_setting() {
 # setting NAME [DEFAULT]: prints the value in the running server, or else in the files. With `will_restart`, only the files count.
 setting() { [ -z "${will_restart-}" ] && read_setting "$1" || option "$@"; }
 
+# Prints the end of a sentence. A primary that saves nothing starts empty, and its replicas copy this.
+advise_restart() {
+  if has_option appendonly yes || [ "$(option save default)" ]; then echo 'restart Redis.'; return; fi
+  echo 'restart Redis, but only while it is a replica. It saves nothing, so it starts without keys.'
+}
+
 find_log_file() {
   get_option log_file logfile
   case $log_file in /dev/*) log_file='' ;; /* | '') ;; *) log_file=$data/$log_file ;; esac

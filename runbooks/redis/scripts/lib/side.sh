@@ -117,7 +117,7 @@ start_side() {
 
 ask_side() (
   unset REDISCLI_AUTH VALKEYCLI_AUTH
-  timeout 60 "$client" -s side.sock "$@" 2>&1 </dev/null | tr -d '\r'
+  timeout "${side_seconds:-60}" "$client" -s side.sock "$@" 2>&1 </dev/null | tr -d '\r'
 )
 
 # Sets `keys` and `lasting_keys`, which have no expiry, from $info.
