@@ -211,7 +211,10 @@ steps:
     title: Remove the old data files of ${{ item }}
     for_each: ${{ vars.replicas }}
     uses: runbook:redis/exchange
-    with: { node: "${{ item }}", may_delete: "${{ contains(vars.unkept, item) }}", is_declared: true }
+    with:
+      node: ${{ item }}
+      may_delete: ${{ contains(vars.unkept, item) }}
+      is_declared: true
 
   - id: replicas
     title: Start ${{ item }} as a replica of ${{ inputs.node }}

@@ -64,7 +64,7 @@ local function has_later_log(replica, primary)
 end
 
 m.describe_start_loss = func {
-  summary = "describe_start_loss(cluster, member, keep[, give_up]) → the writes that the replicas can lose at its start, or nil",
+  summary = "describe_start_loss(cluster, member, keep[, give_up]) → the writes that replicas can lose at its start, or nil",
   why = "With a loss, repair does not try the start first. A site's copy of redis/start from 0.7.0 compares no data, and " ..
     "passes no give_up. Only the times of the files can then show a loss.",
   call = function(cluster, name, keep, give_up)

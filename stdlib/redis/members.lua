@@ -94,7 +94,7 @@ m.rivals_and_replicas = func {
 }
 
 m.can_replace_primary = func {
-  summary = "can_replace_primary(cluster, member) → whether this replica without a link has keys, and the only primary has none",
+  summary = "can_replace_primary(cluster, member) → whether this replica without a link has keys, and the primary has none",
   call = function(cluster, name)
     return contains(cluster.alone, name or "") and (lib.facts(cluster, name).keys or 0) > 0 and
       lib.facts(cluster, cluster.leader).keys == 0

@@ -79,8 +79,8 @@ local function follow_sentence(w, sentence, screen)
 end
 
 local function list_offers(screen)
-  local offers = {}
-  for offer in ((screen .. "\n\n"):match "\nNEXT (.-)\n\n" or ""):gsub("\nELSE ", "\0"):gmatch "[^\0]+" do offers[#offers + 1] = offer end
+  local offers, text = {}, (screen .. "\n\n"):match "\nNEXT (.-)\n\n" or ""
+  for offer in text:gsub("\nELSE ", "\0"):gmatch "[^\0]+" do offers[#offers + 1] = offer end
   return offers
 end
 

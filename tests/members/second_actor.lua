@@ -18,7 +18,9 @@ local function end_fault(w)
     servers.note(w, "the second actor promotes", leader.name)
     servers.lead(w, leader, true)
   end
-  for _, s in ipairs(servers.select(w, function(s) return is_free(s) and s.status ~= "leader" end)) do servers.follow(w, s, leader) end
+  for _, s in ipairs(servers.select(w, function(s) return is_free(s) and s.status ~= "leader" end)) do
+    servers.follow(w, s, leader)
+  end
   servers.write(w, leader, servers.select(w, function(s) return s.source == leader.name end))
 end
 

@@ -49,8 +49,8 @@ function lib.advise_stopped(c, member)
     return "Start " .. member .. ". But if the cluster was rebuilt without it, " .. member .. " must not start with its old data."
   end
   if c.members[member].unreachable then
-    return "Repair the machine of " .. member .. ", or the network to it. If " .. member .. " was the leader, keep the clients " ..
-      "away from it, because it would lead again."
+    return "Repair the machine of " .. member .. ", or the network to it. If " .. member .. " was the leader, keep the " ..
+      "clients away from it, because it would lead again."
   end
   if why then return "If " .. member .. " was the leader, it would lead again. " .. describe_join(c, member) end
   return "Start " .. member .. "."

@@ -78,7 +78,7 @@ return action {
                autolock = { type = "boolean", description = "whether the swarm is autolocked" } },
   changes  = { "swarm" },
   targets  = { "node" },
-  destroys = "the running containers of the node, and the anonymous volumes of its tasks. Tasks of services may be started elsewhere",
+  destroys = "the running containers of the node, and the anonymous volumes of its tasks. Tasks can start elsewhere",
   losses   = { { text = "the running containers of ${node}" } },
   on_unknown = "check",
   membership = "swarm",

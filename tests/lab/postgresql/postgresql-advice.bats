@@ -63,7 +63,8 @@ keep_only_node1() {
 	address=$(address_of node1)
 	keep_only_node1
 	configure node1 "listen_addresses = 'localhost,$address'"
-	on node1 "systemctl stop $unit; ip address del $address/24 dev eth0; systemctl start $unit; ip address add $address/24 dev eth0"
+	on node1 "systemctl stop $unit; ip address del $address/24 dev eth0
+		systemctl start $unit; ip address add $address/24 dev eth0"
 	type_in 'quorate repair --yes'
 	exits "$screen" 1
 	names "$screen" "does not listen at $address" "$unit"

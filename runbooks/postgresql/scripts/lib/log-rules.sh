@@ -15,7 +15,8 @@ none 0 ^FATAL: (unsupported frontend|no PostgreSQL user name|invalid (frontend|s
 none 0 ^FATAL: (no pg_hba.conf entry for|pg_hba.conf rejects) replication|^FATAL: terminating connection because protocol
 none 0 ^ERROR: (canceling autovacuum|could not open file .* for (reading|writing)|requested WAL segment)
 none 0 ^LOG: (starting PostgreSQL|listening on|database system (is|was) |redo |(redirecting|ending) log output|connection )
-none 0 ^LOG: (aborting startup|terminating any other|startup process .* exited|shutting down|received .* shutdown|checkpoint (starting|complete))
+none 0 ^LOG: (aborting startup|terminating any other|startup process .* exited|shutting down)
+none 0 ^LOG: (received .* shutdown|checkpoint (starting|complete))
 link 1 ^FATAL: .*(primary server|the primary|WAL stream|end-of-streaming|walreceiver|connection string|between the primary)
 link 1 ^LOG: (new timeline .* (forked off|is not a child)|recovery has paused)|^WARNING: hot standby is not possible
 archive 1 ^(LOG|FATAL): archive command |^WARNING: (archiving write-ahead log file|archive_mode enabled)
