@@ -148,7 +148,7 @@ local function advise(c)
   elseif c.following[1] then
     return advise_followers(c)
   elseif members.is_single(c) and sources.is_outside(c, c.alone[1]) then
-    return sources.advise(c, c.alone[1]), true
+    return sources.advise(c, c.alone[1]), c.best ~= nil
   elseif c.kind == "primary" and all(c.members, is_damaged) then
     return not runbooks(c).repair and "No member has usable data. Check the mounts, or restore a backup." or nil, true
   elseif not c.alone[1] and not any(c.members, function(m) return m.position end) then

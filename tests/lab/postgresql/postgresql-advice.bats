@@ -89,7 +89,7 @@ keep_only_node1() {
 	on node1 "systemctl stop $unit; cp $config/pg_hba.conf /srv; sed -i '1i host all all a.example/32 trust' $config/pg_hba.conf
 		systemctl start $unit || true"
 	type_in 'quorate repair --yes'
-	exits "$screen" 5
+	exits "$screen" 1
 	names "$screen" 'CIDR mask' 'line 1 of' 'has failed'
 	says_not "$screen" maintenance
 	on node1 "cp /srv/pg_hba.conf $config; rm $data/pg_wal/0*; systemctl start $unit || true"

@@ -52,7 +52,7 @@ hold() {
 	exits "$screen" 5
 	names "$screen" 'follows 127.0.0.9'
 	says_not "$screen" "set 'replicaof"
-	type_in 'quorate repair --approve redis/failover'
+	type_in 'quorate repair --approve redis/failover --input new=node1'
 	exits "$screen" 0
 	same 100 cli dbsize
 	cli set a b
