@@ -153,7 +153,8 @@ function lib.advise_start(c, names, purpose, reason)
   local by_hand = filter(verdict.allowed, function(name) return not find_runbook(c, name) end)
   parts[#parts + 1] = by_hand[1] and (parts[1] and "Then start " or "Start ") .. text.few_names(sorted(by_hand)) .. purpose .. "."
   if not parts[1] and verdict.allowed[1] and not members.is_single(c) then
-    parts[1] = "A start of " .. text.few_names(sorted(verdict.allowed)) .. " is the cheapest repair."
+    local first = verdict.allowed[1]
+    parts[1] = "For a start of " .. first .. ", use only " .. find_runbook(c, first).runbook .. "."
   end
   parts[#parts + 1] = verdict.allowed[1] and reason or nil
   parts = concat(parts, describe_objections(c, verdict))

@@ -59,6 +59,8 @@ sort_answers() {
       number("changes", sprintf("%.0f", info["rdb_changes_since_last_save"] + info["expired_keys"] + info["evicted_keys"]))
       number("keys", sprintf("%.0f", keys)); number("memory", info["used_memory"])
       number("clients", info["connected_clients"] - 1); number("alone_for", info["master_link_down_since_seconds"])
+      # This difference can overflow: https://github.com/redis/redis/issues/13973
+      if (info["used_memory_dataset"] + 0 > info["used_memory"] + 0) info["used_memory_dataset"] = info["used_memory"]
       number("data_bytes", info["used_memory_dataset"])
       number("uptime", info["uptime_in_seconds"]); number("full_copies", info["sync_full"])
       if (info["master_sync_in_progress"] == 1) number("is_copying", "true")
