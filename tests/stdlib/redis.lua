@@ -367,9 +367,9 @@ cases("replicas_to_compare", {
   { "a regular stop", "{}", stopped { ["r3.value.appendonly"] = "yes", ["r1.value.last_stop"] = "clean" }, "r1" },
   { "no keys", "{}", crashed { ["r2.position"] = 0, ["r3.position"] = 0 }, "r1" },
 })
-local unlinked = with_roles("leading", "alone", "following")
-cases("can_replace_primary", { { "an empty primary", "true", unlinked { ["r1.value.keys"] = 0 }, "r2" },
-                               { "a primary with keys", "false", unlinked(), "r2" }, { "no primary", "false", crashed(), "r2" } })
+local with_lone_replica = with_roles("leading", "alone", "following")
+cases("can_replace_primary", { { "an empty primary", "true", with_lone_replica { ["r1.value.keys"] = 0 }, "r2" },
+                               { "a primary with keys", "false", with_lone_replica(), "r2" }, { "no primary", "false", crashed(), "r2" } })
 local replaced = with_roles("down", "leading", "following")
 cases("find_lost_users", { { "after a failover", "billing (on r1)", read(replaced(), users), "r2" },
                            { "a replica", "nil", read(healthy(), users), "r2" },

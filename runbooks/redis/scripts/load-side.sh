@@ -1,4 +1,5 @@
 #!/bin/sh
+# shellcheck disable=SC2154 # the functions of lib set these variables
 # Loads $SIDE/backup.rdb in a side server, and prints the number of its keys as JSON. Fails if the file is not usable, and then
 # names $OTHER_BACKUP.
 # With $WILL_RESTORE, the side server also writes the append-only files. With `appendonly yes`, Redis would ignore a snapshot,
