@@ -17,21 +17,8 @@
 
 /* ---- points of no return ---- */
 
-/* Returns "wipe.disk" for "wipe[node1].disk[sda]". */
-static const char *without_items(struct arena *a, const char *path) {
-    char *name = arena_strdup(a, path), *out = name;
-    for (const char *s = path; *s; s++) {
-        if (*s == '[' && strchr(s, ']'))
-            s = strchr(s, ']');
-        else
-            *out++ = *s;
-    }
-    *out = 0;
-    return name;
-}
-
 static bool is_named(const struct app *c, const struct words *names, const char *path) {
-    return words_has(names, path) || words_has(names, without_items(c->arena, path));
+    return words_has(names, path) || words_has(names, path_use(c->arena, path));
 }
 
 static bool are_losses_named(const struct app *c, const struct rollback *r) {
@@ -45,7 +32,7 @@ static bool are_losses_named(const struct app *c, const struct rollback *r) {
 static struct val *list_approvals(struct arena *a, const struct rollback *r) {
     struct val *words = val_list_new(a);
     for (size_t i = 0; i < r->nlosses; i++) {
-        const char *name = without_items(a, r->losses[i].path);
+        const char *name = path_use(a, r->losses[i].path);
         if (!r->losses[i].is_crossed || names_has(words, name))
             continue;
         val_list_add(a, words, val_str(a, "--approve"));
@@ -53,7 +40,7 @@ static struct val *list_approvals(struct arena *a, const struct rollback *r) {
     }
     for (const struct half_step *h = r->halves; h && h < r->halves + r->nhalves; h++)
         /* --approve alone would also run its undo steps after a failure */
-        if ((h->is_skipped || !h->is_chosen) && names_has(words, without_items(a, h->path))) {
+        if ((h->is_skipped || !h->is_chosen) && names_has(words, path_use(a, h->path))) {
             val_list_add(a, words, val_str(a, "--skip"));
             val_list_add(a, words, val_str(a, h->path));
         }
@@ -111,7 +98,7 @@ static bool check_skipped_names(struct app *c, const struct rollback *r) {
         bool is_known = false;
         for (size_t i = 0; i < r->nhalves; i++) {
             paths[i] = r->halves[i].path;
-            is_known |= !strcmp(name, paths[i]) || !strcmp(name, without_items(c->arena, paths[i]));
+            is_known |= !strcmp(name, paths[i]) || !strcmp(name, path_use(c->arena, paths[i]));
         }
         if (!is_known)
             diag_accepted(c->err, err_add(c->err, mark_none(), "usage", "--skip %s: the run has no failed step with 'undo' and "

@@ -13,13 +13,6 @@ static const int64_t jitter_ms = 300;
 static const int64_t asleep_ms = 10000;  /* if the last check is older than this, the process or its machine may have been suspended */
 enum { max_tries = 8 };                  /* after this many LOCK_WAIT verdicts, quorate stops trying to acquire the lock */
 
-static bool is_in(const char *const *names, const char *name) {
-    for (; names && *names; names++)
-        if (!strcmp(*names, name))
-            return true;
-    return false;
-}
-
 struct quorum_lock *quorum_lock_new(struct arena *a, const struct quorum_lock_spec *spec) {
     struct quorum_lock *k = arena_new_of(a, struct quorum_lock);
     *k = (struct quorum_lock){.arena = a, .spec = *spec, .who = spec->who};
@@ -29,7 +22,7 @@ struct quorum_lock *quorum_lock_new(struct arena *a, const struct quorum_lock_sp
     k->answers = arena_array(a, struct lock_answer, k->n + 1);
     k->had = arena_array(a, bool, k->n + 1);
     for (size_t i = 0; i < k->n; i++) {
-        k->nodes[i] = (struct lock_node){.k = k, .at = i, .via = i, .before = is_in(spec->held, spec->nodes[i])};
+        k->nodes[i] = (struct lock_node){.k = k, .at = i, .via = i, .before = strings_has(spec->held, spec->nodes[i])};
         k->answers[i] = (struct lock_answer){.node = spec->nodes[i], .why = "not asked"};
         k->had[i] = false;
     }

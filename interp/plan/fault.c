@@ -19,12 +19,8 @@ static bool has_inputs(const struct val *repairs) {
 /* Returns the first value of each input. The inputs name the members of the fault. */
 static const struct val *list_subjects(struct arena *a, const struct val *repairs) {
     struct val *all = val_map_new(a);
-    for (size_t i = 0; i < val_len(repairs); i++) {
-        const struct val *inputs = val_get(val_at(repairs, i), "inputs");
-        for (size_t k = 0; val_is(inputs, VAL_MAP) && k < val_len(inputs); k++)
-            if (!val_get(all, inputs->map.pairs[k].key))
-                val_map_set(a, all, inputs->map.pairs[k].key, inputs->map.pairs[k].val);
-    }
+    for (size_t i = val_len(repairs); i-- > 0;)
+        val_map_set_all(a, all, val_get(val_at(repairs, i), "inputs"));
     return all;
 }
 

@@ -305,12 +305,6 @@ static void check_text(struct walk *k, const struct val *v, bool is_script) {
 
 /* ---- the keys of the runbook and of its steps ---- */
 
-static bool is_one_of(const char *key, const char *const *keys) {
-    while (*keys && strcmp(*keys, key) != 0)
-        keys++;
-    return *keys;
-}
-
 static void check_texts(struct walk *k, const struct val *v, bool is_script) {
     if (val_cstr(v))
         check_text(k, v, is_script);
@@ -338,7 +332,7 @@ static void explain_step(struct walk *k, const struct val *step, bool is_top) {
     for (size_t i = 0; val_is(step, VAL_MAP) && i < val_len(step); i++) {
         const struct val_pair *p = &step->map.pairs[i];
         explain_key(k, p, is_top);
-        if ((!is_top && is_one_of(p->key, templates)) || !strcmp(p->key, "vars"))
+        if ((!is_top && strings_has(templates, p->key)) || !strcmp(p->key, "vars"))
             check_texts(k, p->val, !strcmp(p->key, "shell"));
         for (size_t n = 0; step_key_has_steps(p->key) && val_at(p->val, n); n++)
             explain_step(k, val_at(p->val, n), false);

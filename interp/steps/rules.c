@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "runbook/load.h"
 #include "runbook/site/clusters.h"
 
 bool outcome_is_bad(enum outcome o) {
@@ -117,4 +118,10 @@ bool step_is_modelled(const struct step *st) {
         break;
     }
     return true;
+}
+
+const char *step_repair_key(const struct step *st) {
+    if (st->parent && step_is_among(st, st->parent->rescue, st->parent->nrescue))
+        return "rescue";
+    return st->parent && step_is_among(st, st->parent->undo, st->parent->nundo) ? "undo" : NULL;
 }

@@ -42,5 +42,7 @@ bool step_checks_again(const struct step *st);
 
 /* Whether effects predict all changes of a step. If the prediction is incomplete, the predicted state cannot prove that the step's `verify` is false. */
 bool step_is_modelled(const struct step *st);
+/* Returns "rescue" or "undo" if the parent has the step under this key, otherwise NULL. */
+const char *step_repair_key(const struct step *st);
 
 #endif

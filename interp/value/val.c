@@ -443,6 +443,21 @@ void val_digest(const struct val *v, char ret_hex[33]) {
     snprintf(ret_hex, 33, "%016" PRIx64 "%016" PRIx64, h.hi, h.lo);
 }
 
+bool strings_has(const char *const *array, const char *name) {
+    while (array && *array && strcmp(*array, name) != 0)
+        array++;
+    return array && *array;
+}
+
+struct val *val_map_without(struct arena *a, const struct val *map, const char *const *keys) {
+    struct val *rest = val_map_new(a);
+    for (size_t i = 0; i < val_len(map); i++)
+        if (!strings_has(keys, map->map.pairs[i].key))
+            val_map_set_marked(a, rest, map->map.pairs[i].key, map->map.pairs[i].mark, map->map.pairs[i].val);
+    rest->mark = map->mark;
+    return rest;
+}
+
 bool names_has(const struct val *list, const char *name) {
     for (size_t i = 0; i < val_len(list); i++) {
         const char *s = val_cstr(val_at(list, i));

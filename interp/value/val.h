@@ -123,6 +123,8 @@ struct val *val_map_set_all(struct arena *a, struct val *map, const struct val *
 struct val *val_map_overlay(struct arena *a, const struct val *under, const struct val *over);
 /* Returns a copy of map with one key changed. Both maps share the other values. map can be NULL. */
 const struct val *val_map_with(struct arena *a, const struct val *map, const char *key, const struct val *v);
+/* Returns a copy of a map without these keys, and with its positions. keys: see strings_has. */
+struct val *val_map_without(struct arena *a, const struct val *map, const char *const *keys);
 /* Returns a new list or map with the result of `convert` for each value in v. Returns other values unchanged. */
 const struct val *val_convert_each(struct arena *a, const struct val *v,
                                    const struct val *(*convert)(struct arena *a, const struct val *v));
@@ -156,5 +158,7 @@ void val_show(const struct val *v, struct buf *out, size_t max);
 
 /* Whether a list of strings contains the name. */
 bool names_has(const struct val *list, const char *name);
+/* The same for an array that ends with NULL. The array can be NULL. */
+bool strings_has(const char *const *array, const char *name);
 
 #endif

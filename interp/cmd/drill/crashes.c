@@ -1,7 +1,7 @@
 #include "cmd/drill/drill.h"
 
 #include "base/clock.h"
-#include "run/step_name.h"
+#include "plan/plan.h"
 
 #include <string.h>
 
@@ -41,27 +41,13 @@ const struct val *crashes_point(struct arena *a, const struct event *e, const st
     return point;
 }
 
-static const char *without_items(struct arena *a, const char *path) {
-    char *step = arena_alloc(a, strlen(path) + 1), *end = step;
-    for (const char *s = path; *s;) {
-        const char *dot = step_name_find(s, '.');
-        const size_t len = strcspn(s, ".[");
-        memcpy(end, s, len);
-        end += len;
-        if (*dot)
-            *end++ = '.';
-        s = dot + (*dot != 0);
-    }
-    return step;
-}
-
 const struct val *crashes_note(struct crashes *c, const struct val *point) {
     struct arena *a = c->arena;
     const char *kind = arena_printf(a, "%s %s", val_get_str(point, "record", ""), val_get_str(point, "runbook", ""));
     const char *path = val_get_str(point, "step", ""), *instance = arena_printf(a, "%s %s", kind, path);
     if (map_get(c->reached, instance))
         return NULL;
-    const char *step = arena_printf(a, "%s %s", kind, without_items(a, path));
+    const char *step = arena_printf(a, "%s %s", kind, path_use(a, path));
     size_t *count = map_get(c->counts, step);
     if (!count)
         map_put(c->counts, step, count = arena_new_of(a, size_t));

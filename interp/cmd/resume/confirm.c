@@ -129,7 +129,7 @@ static void compare_targets(struct review *v) {
         return;
     const struct val *now = targets_find(v->app), *both = val_map_overlay(a, then, now);
     for (const struct val_pair *p = both->map.pairs; p && p < both->map.pairs + val_len(both); p++) {
-        if (is_same_digest(val_get(then, p->key), val_get(now, p->key)))
+        if (val_equal(val_get(then, p->key), val_get(now, p->key)))
             continue;
         const char *how = val_get(now, p->key) ? "has another value than" : "is not set, unlike";
         note(v, GRADE_RISK, NULL, arena_printf(a, "another target: %s %s before the break, so local commands can act elsewhere",
@@ -144,7 +144,7 @@ static void note_misfit(struct review *v) {
     if (!t->misfit)
         return;
     const struct val *ignored = record_digest(a, t->unused ? record_uses(a, t->unused) : NULL);
-    const bool is_approved = is_same_digest(find_accepted(t, "ignored", NULL), ignored);
+    const bool is_approved = val_equal(find_accepted(t, "ignored", NULL), ignored);
     note(v, is_approved ? GRADE_SAME : GRADE_RISK, NULL,
          arena_printf(a, "the run continues with the text of %s in its journal, and without any later edit, because %s",
                       t->rb->name, t->misfit));

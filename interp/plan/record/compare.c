@@ -349,7 +349,7 @@ static void compare_head(struct comparer *c, const struct runbook *rb, const cha
     for (size_t i = 0; val_is(then, VAL_MAP) && i < val_len(then) + val_len(now); i++) {
         const char *key = (i < val_len(then) ? &then->map.pairs[i] : &now->map.pairs[i - val_len(then)])->key;
         if ((i >= val_len(then) && val_get(then, key)) || is_after != !strcmp(key, "postconditions") ||
-            is_same_digest(val_get(then, key), val_get(now, key)))
+            val_equal(val_get(then, key), val_get(now, key)))
             continue;
         report(c, (struct difference){.kind = DIFFERS_HEAD, .path = use, .name = key, .is_edit = true, .runbook = rb});
         if (!is_traced(key))

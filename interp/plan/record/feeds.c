@@ -20,12 +20,8 @@
 
 #include <string.h>
 
-static const struct val *feed_with(struct arena *a, const char *key, const struct val *v) {
-    return val_map_with(a, NULL, key, v);
-}
-
 static const struct val *as_digest(struct arena *a, const struct val *v) {
-    return feed_with(a, "digest", record_digest(a, v ? record_value(a, v) : NULL));
+    return val_map_with(a, NULL, "digest", record_digest(a, v ? record_value(a, v) : NULL));
 }
 
 bool feed_is_shown(const struct val *feed) {
@@ -69,12 +65,7 @@ static bool add(struct search *s, const char *name, const struct val *text) {
 }
 
 static void add_use(struct search *s, const char *kind, const char *use) {
-    (void)add_feed(s, arena_printf(s->arena, "%s %s", kind, use), feed_with(s->arena, kind, val_str(s->arena, use)));
-}
-
-static void add_all(struct search *s, const struct val *feeds) {
-    for (size_t i = 0; i < val_len(feeds); i++)
-        (void)add(s, feeds->map.pairs[i].key, feeds->map.pairs[i].val);
+    (void)add_feed(s, arena_printf(s->arena, "%s %s", kind, use), val_map_with(s->arena, NULL, kind, val_str(s->arena, use)));
 }
 
 /* Follows the names of a reference from names[from] on, as far as they select a key. */
@@ -132,7 +123,9 @@ static void see(struct search *s, const struct tmpl *t) {
 
 static void add_work(struct search *s, const struct step *st, const struct val *with) {
     add_lua(s, st->def ? st->def->src : st->wait_def ? st->wait_def->src : NULL);
-    add_all(s, s->spec->files ? s->spec->files(s->spec->ud, st, with) : NULL);
+    const struct val *files = s->spec->files ? s->spec->files(s->spec->ud, st, with) : NULL;
+    for (size_t i = 0; i < val_len(files); i++)
+        (void)add(s, files->map.pairs[i].key, files->map.pairs[i].val);
 }
 
 static void add_cluster(struct search *s, const char *name, const char *key, const struct expr_ref *r) {

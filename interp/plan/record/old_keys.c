@@ -50,10 +50,10 @@ static struct val *convert_step(const struct conversion *c, const struct step *s
     struct val *entry = val_map_set_all(a, val_map_new(a), val_get(c->present, use));
     const struct val *text = val_get(c->old.uses, key), *opening = val_get(c->old.uses, arena_printf(a, "%s opens", key));
     const bool is_edited = !val_equal(text, val_get(entry, "text")) && !val_equal(text, step_text_digest(a, st, true));
-    const bool has_gate = is_same_digest(val_get(c->old.uses, arena_printf(a, "%s gate", key)), digest_gate(a, st));
+    const bool has_gate = val_equal(val_get(c->old.uses, arena_printf(a, "%s gate", key)), digest_gate(a, st));
     if (is_edited)
         val_map_set(a, entry, "text", text);
-    if (is_edited && !is_same_digest(opening, val_get(entry, "opens")))
+    if (is_edited && !val_equal(opening, val_get(entry, "opens")))
         val_map_set(a, entry, "opens", opening ? opening : text);
     if (is_edited ? !has_gate || step_is_check(st) || !c->old.feeds : !has_gate && c->old.feeds)
         val_map_set(a, entry, "gate", text);

@@ -13,7 +13,7 @@
  *   skipped, listed, items   around a loss: the plan does not show this step, has an entry for each item, or has this list
  *
  * A *use* is the path of a step without its items (path_use), or "" for the main runbook. So a runbook that is used twice has two
- * sets of entries. `uses` maps each use, in the order of the runbook, to the digests of its text: one for each aspect_names, and
+ * sets of entries. `uses` maps each use, in the order of the runbook, to the digests of its text: one for each step_aspect, and
  * for a runbook `head`, with one for each of its other keys. `loses` marks a step with a loss.
  * `feeds` maps each use to what else it depends on (feeds.c). */
 #ifndef PLAN_RECORD_RECORD_H
@@ -61,7 +61,6 @@ enum step_aspect {
     ASPECT_OPENING, /* the list and the condition that a run evaluates only once */
     ASPECT_GATE,    /* what decides whether the later steps may begin */
 };
-extern const char *const aspect_names[];
 
 const struct val *record_uses(struct arena *a, const struct runbook *rb);
 /* owner: the use of the runbook that has the step. */
@@ -79,10 +78,6 @@ const struct val *step_digest(struct arena *a, const struct step *st, enum step_
 const struct val *step_text_digest(struct arena *a, const struct step *st, bool with_wording);
 struct val *step_gate_keys(struct arena *a, const struct step *st);
 const struct val *record_digest(struct arena *a, const struct val *v);
-
-static inline bool is_same_digest(const struct val *x, const struct val *y) {
-    return x && y ? val_equal(x, y) : x == y;
-}
 
 /* ---- old_keys.c ---- */
 

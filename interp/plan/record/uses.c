@@ -12,12 +12,6 @@
 static const char *const step_wording[] = {"title", "note", "message", NULL};
 static const char *const runbook_wording[] = {"title", "description", "version", "source", NULL};
 
-static bool is_among(const char *key, const char *const *keys) {
-    while (*keys && strcmp(*keys, key) != 0)
-        keys++;
-    return *keys != NULL;
-}
-
 const struct val *record_digest(struct arena *a, const struct val *v) {
     char hex[33];
     val_digest(v ? v : val_null(), hex);
@@ -28,7 +22,7 @@ struct val *step_own_keys(struct arena *a, const struct step *st, bool with_word
     struct val *own = val_map_new(a);
     for (size_t i = 0; val_is(st->doc, VAL_MAP) && i < val_len(st->doc); i++) {
         const struct val_pair *p = &st->doc->map.pairs[i];
-        if (!step_key_has_steps(p->key) && (with_wording || !is_among(p->key, step_wording)))
+        if (!step_key_has_steps(p->key) && (with_wording || !strings_has(step_wording, p->key)))
             val_map_set(a, own, p->key, p->val);
     }
     return own;
@@ -61,11 +55,8 @@ bool step_is_check(const struct step *st) {
 
 /* Returns the key of the list that has the step, or NULL for `steps` and `first_of`. */
 static const char *find_list(const struct step *st) {
-    if (st->parent && step_is_among(st, st->parent->rescue, st->parent->nrescue))
-        return "rescue";
-    if (st->parent && step_is_among(st, st->parent->undo, st->parent->nundo))
-        return "undo";
-    return st->role == ROLE_SETUP ? "setup" : st->role == ROLE_ALWAYS ? "always" : NULL;
+    const char *role = st->role == ROLE_SETUP ? "setup" : st->role == ROLE_ALWAYS ? "always" : NULL;
+    return step_repair_key(st) ? step_repair_key(st) : role;
 }
 
 static const struct val *find_gate(struct arena *a, const struct step *st) {
@@ -88,18 +79,14 @@ const struct val *step_digest(struct arena *a, const struct step *st, enum step_
     return val_len(keys) ? record_digest(a, keys) : NULL;
 }
 
-const char *const aspect_names[] = {[ASPECT_TEXT] = "text", [ASPECT_OPENING] = "opens", [ASPECT_GATE] = "gate", NULL};
+static const char *const aspect_names[] = {[ASPECT_TEXT] = "text", [ASPECT_OPENING] = "opens", [ASPECT_GATE] = "gate", NULL};
 
 bool use_has(struct arena *a, const struct val *use, const struct step *st, enum step_aspect aspect) {
-    return is_same_digest(val_get(use, aspect_names[aspect]), step_digest(a, st, aspect));
+    return val_equal(val_get(use, aspect_names[aspect]), step_digest(a, st, aspect));
 }
 
 static const struct val *without_keys(struct arena *a, const struct val *map, const char *const *keys) {
-    struct val *rest = val_map_new(a);
-    for (size_t i = 0; val_is(map, VAL_MAP) && i < val_len(map); i++)
-        if (!is_among(map->map.pairs[i].key, keys))
-            val_map_set(a, rest, map->map.pairs[i].key, map->map.pairs[i].val);
-    return val_is(map, VAL_MAP) ? rest : map;
+    return val_is(map, VAL_MAP) ? val_map_without(a, map, keys) : map;
 }
 
 /* The journal has the inputs of the main runbook, so their defaults no longer count. */
@@ -155,21 +142,17 @@ static const struct val *strip_wording(struct arena *a, const struct val *v) {
     return val_convert_each(a, without_keys(a, v, keys), strip_wording);
 }
 
-static bool have_same_files(struct arena *a, const struct runbook *kept, const struct runbook *now, struct map *seen) {
-    const char *pair = arena_printf(a, "%p %p", (const void *)kept, (const void *)now);
-    if (map_get(seen, pair))
-        return true;
-    map_put(seen, pair, seen);
+static bool have_same_files(struct arena *a, const struct runbook *kept, const struct runbook *now) {
     bool is_same = kept->nall == now->nall && val_equal(strip_wording(a, kept->doc), strip_wording(a, now->doc));
     for (size_t i = 0; is_same && i < now->nall; i++)
-        is_same = !now->all[i]->sub || (kept->all[i]->sub && have_same_files(a, kept->all[i]->sub, now->all[i]->sub, seen));
+        is_same = !now->all[i]->sub || (kept->all[i]->sub && have_same_files(a, kept->all[i]->sub, now->all[i]->sub));
     return is_same;
 }
 
 /* Whether `now` differs from `kept` in a place where it equals `approved`. Each of them can be NULL. */
 static bool has_hidden_change(const struct val *kept, const struct val *approved, const struct val *now) {
     if (!val_is(kept, VAL_MAP) || !val_is(approved, VAL_MAP) || !val_is(now, VAL_MAP))
-        return !is_same_digest(kept, now) && is_same_digest(approved, now);
+        return !val_equal(kept, now) && val_equal(approved, now);
     for (size_t i = 0; i < val_len(kept) + val_len(now); i++) {
         const char *key = (i < val_len(kept) ? &kept->map.pairs[i] : &now->map.pairs[i - val_len(kept)])->key;
         if (has_hidden_change(val_get(kept, key), val_get(approved, key), val_get(now, key)))
@@ -183,5 +166,5 @@ bool record_explains(struct arena *a, const struct val *approved, const struct r
     bool is_same = val_equal(then, present);
     for (size_t i = 0; is_same && i < val_len(then); i++) /* val_equal ignores the order */
         is_same = !strcmp(then->map.pairs[i].key, present->map.pairs[i].key);
-    return is_same ? have_same_files(a, kept, now, map_new(a)) : !has_hidden_change(then, approved, present);
+    return is_same ? have_same_files(a, kept, now) : !has_hidden_change(then, approved, present);
 }

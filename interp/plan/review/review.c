@@ -7,13 +7,6 @@
 #include <ctype.h>
 #include <string.h>
 
-/* Returns "rescue" or "undo" if the parent has the step under this key, otherwise NULL. */
-static const char *repair_key(const struct step *st) {
-    if (st->parent && step_is_among(st, st->parent->rescue, st->parent->nrescue))
-        return "rescue";
-    return st->parent && step_is_among(st, st->parent->undo, st->parent->nundo) ? "undo" : NULL;
-}
-
 /* ---- rescue and undo steps on the wrong machine ---- */
 
 /* Returns the value of a key such as `on` that applies to the step, as it is written, or NULL. */
@@ -48,7 +41,7 @@ static void review_place(const struct review *r, const struct step *st) {
     if (!st->takes_context || st->is_declared_undo || find_node(st))
         return;
     const struct step *inner = st;
-    while (inner && !repair_key(inner))
+    while (inner && !step_repair_key(inner))
         inner = inner->parent;
     struct places places = {0};
     if (inner)
@@ -56,11 +49,11 @@ static void review_place(const struct review *r, const struct step *st) {
     if (!places.node || places.has_local)
         return;
     struct diag *d = err_advise(r->err, st->mark, "local-repair", "this %s step runs on this machine, but '%s' runs on a node",
-                                repair_key(inner), inner->parent->id);
+                                step_repair_key(inner), inner->parent->id);
     const bool can_copy = inner->parent->takes_context;
     diag_hint(r->err, d, "add on: %s, or on: localhost if this is intended", can_copy ? val_cstr(places.node) : "NODE");
     if (can_copy)
-        diag_note(r->err, d, "a command does not pass 'on', 'become', 'env' and 'cwd' to its %s steps", repair_key(inner));
+        diag_note(r->err, d, "a command does not pass 'on', 'become', 'env' and 'cwd' to its %s steps", step_repair_key(inner));
 }
 
 /* ---- rescue and undo steps without the folder, the user or the variables of their command ---- */
@@ -102,7 +95,7 @@ static void warn_context(const struct review *r, const struct step *st, const st
     struct buf text = BUF_INIT;
     val_show(value, &text, 0);
     diag_hint(r->err, err_advise(r->err, st->mark, "lost-context",
-                                 "this %s step does not get the '%s' of '%s'", repair_key(inner),
+                                 "this %s step does not get the '%s' of '%s'", step_repair_key(inner),
                                  key, inner->parent->id),
               "add %s: %s%s", key, text.data,
               neutral ? arena_printf(r->arena, ", or %s: %s if this is intended", key, neutral) : "");
@@ -111,7 +104,7 @@ static void warn_context(const struct review *r, const struct step *st, const st
 
 static void review_context(const struct review *r, const struct step *st) {
     const struct step *inner = st;
-    while (inner && !repair_key(inner))
+    while (inner && !step_repair_key(inner))
         inner = inner->parent;
     if (!inner || !st->takes_context || st->is_declared_undo || !inner->parent->takes_context)
         return;
@@ -125,7 +118,7 @@ static void review_context(const struct review *r, const struct step *st) {
         warn_context(r, st, inner, "cwd", val_get(keys, "cwd"), ".");
     if (user && !sets_context(st, owner, "become", NULL) && (val_get_bool(keys, "become", true) || find_context(st, "become")))
         warn_context(r, st, inner, "become", user, val_get_bool(keys, "become", true) ? "false" : NULL);
-    const char *variable = env ? find_missing_variable(st, owner, env, !strcmp(repair_key(inner), "undo")) : NULL;
+    const char *variable = env ? find_missing_variable(st, owner, env, !strcmp(step_repair_key(inner), "undo")) : NULL;
     if (variable) /* the value can be a password */
         warn_context(r, st, inner, "env", val_is(env, VAL_MAP) ? val_printf(r->arena, "{ %s: … }", variable) : env,
                      reads_variable(st, variable) ? NULL : "{}");
@@ -262,7 +255,7 @@ static const struct step *review_pipes(const struct review *r, const struct step
 /* Whether a run can succeed without a successful attempt of the step. */
 static bool is_optional(const struct step *st) {
     for (; st; st = st->parent)
-        if (st->cond || st->unless || st->for_each || st->continue_on_failure || repair_key(st) ||
+        if (st->cond || st->unless || st->for_each || st->continue_on_failure || step_repair_key(st) ||
             (st->parent && st->parent->kind == STEP_FIRST_OF))
             return true;
     return false;

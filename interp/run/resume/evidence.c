@@ -8,9 +8,6 @@
 #include "run/resume/internal.h"
 #include "runbook/reading.h"
 #include "steps/guard.h"
-#include "steps/rules.h"
-
-#include <string.h>
 
 struct evidence {
     struct live live;           /* its item is the runbook whose parts it observes */
@@ -61,16 +58,14 @@ static void take_next(struct live *l) {
 
 /* key: the field for the path of the check, or NULL. */
 static void note_for(struct exec *x, const char *key, const char *path, const char *text) {
-    struct val *d = event_data(x);
-    field_str(x, d, "text", text);
-    if (key)
-        field_str(x, d, key, path);
+    struct val *d = note_data(x, NULL, text);
+    field_str(x, d, key, path);
     record_event(x, EV_NOTE, NULL, 0, d);
 }
 
 static void answer_handle(struct exec *x, struct pending_event *h) {
     struct evidence *e = x->evidence;
-    const char *path = passed_check_path(&e->checks[e->nchecks - 1]);
+    const char *path = e->checks[e->nchecks - 1].path;
     if (!x->run->stopping && !h->yes)
         run_stop_for(x, "precondition", e->question.text, path, false);
     if (x->run->stopping)
@@ -94,7 +89,7 @@ static void ask_go(struct live *l, void *question) {
 
 static void stop_or_ask(struct live *l, const struct passed_check *c, const char *title) {
     struct exec *x = l->x;
-    const char *path = passed_check_path(c);
+    const char *path = c->path;
     const char *text = arena_printf(x->arena, "'%s' had passed before the break, and does not hold now: %s%s", path, title,
                                     c->may_be_own ? ". The step that has failed or is unfinished can be the reason" : "");
     if (!c->may_be_own || !x->spec->has_terminal) {
@@ -109,7 +104,7 @@ static void stop_or_ask(struct live *l, const struct passed_check *c, const char
 static void warn(struct exec *x, const struct passed_check *c, struct evaluated now) {
     const char *text = passed_check_warning(&x->ev, c, now);
     const struct val *warning = val_map_with(x->scratch, NULL, "message", val_str(x->scratch, text));
-    warning = val_map_with(x->scratch, warning, "check", val_str(x->scratch, passed_check_condition(c)->text));
+    warning = val_map_with(x->scratch, warning, "check", val_str(x->scratch, c->condition->text));
     note_warnings(x, val_map_with(x->scratch, NULL, text, warning));
     map_put(x->evidence->warned, passed_check_key(x->scratch, c), x);
 }
@@ -123,7 +118,7 @@ static void judge(struct live *l) {
         warn(x, c, now);
     if (!now.ok && !c->is_recent && x->spec->has_terminal) { /* the plan that the person has approved lacks this warning */
         const char *text = arena_strdup(x->arena, passed_check_warning(&x->ev, c, now));
-        e->question = (struct question){.path = passed_check_path(c), .text = text};
+        e->question = (struct question){.path = c->path, .text = text};
         after_commit(l, ask_go, &e->question);
         return;
     }
@@ -140,7 +135,7 @@ static void judge(struct live *l) {
     if (!e->deadline && c->item && may_wait && timeout.ok && every.ok) {
         e->deadline = now_ms(x) + timeout.value->integer;
         note_for(x, NULL, NULL, arena_printf(x->scratch, "'%s' had passed before the break, and does not hold now. quorate "
-                                                            "waits for it again: %s", passed_check_path(c), title));
+                                                            "waits for it again: %s", c->path, title));
     }
     const int64_t left = e->deadline - now_ms(x);
     if (e->deadline && left > 0 && may_wait)
@@ -152,7 +147,7 @@ static void judge(struct live *l) {
 static void look(struct live *l) {
     const struct passed_check *c = &l->x->evidence->checks[l->x->evidence->nchecks - 1];
     struct map *parts = map_new(l->x->scratch);
-    parts_of_expr(l->x->spec->ld, passed_check_origin(c).in, passed_check_condition(c), parts);
+    parts_of_expr(l->x->spec->ld, passed_check_origin(c).in, c->condition, parts);
     l->item = (struct item *)(uintptr_t)origin_home(passed_check_origin(c));
     observe(l, l->item, parts, judge);
 }
@@ -214,7 +209,7 @@ static void proceed(struct live *l) {
         e->needs_preconditions = false;
         recheck_preconditions(x, false);
         proceed(l);
-    } else if (e->nchecks && passed_check_runs(&e->checks[e->nchecks - 1])) {
+    } else if (e->nchecks && e->checks[e->nchecks - 1].runs) {
         try_again(l, &e->checks[e->nchecks - 1]);
     } else if (e->nchecks) {
         look(l);
@@ -233,9 +228,9 @@ static void collect(struct exec *x, struct evidence *e) {
     for (size_t i = run_passed_checks(x->arena, x->run, &all), cap = 0; i-- > 0;) {
         const struct passed_check *c = &all[i];
         const struct runbook *rb = passed_check_origin(c).in;
-        const bool warns = e->is_resumed && !passed_check_is_planned(c) && !rb->is_shipped;
+        const bool warns = e->is_resumed && !c->is_planned && !rb->is_shipped;
         if ((c->is_recent || warns) &&
-            (x->spec->runner->real || !(passed_check_runs(c) || reading_in_expr(rb, passed_check_condition(c)))))
+            (x->spec->runner->real || !(c->runs || reading_in_expr(rb, c->condition))))
             *arena_push(x->arena, e->checks, e->nchecks, cap) = all[i];
     }
     for (struct map_iter i = map_iter(x->run->items); e->needs_preconditions && map_next(&i);)

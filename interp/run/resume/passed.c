@@ -2,7 +2,6 @@
 #define _GNU_SOURCE /* strverscmp */
 #include "run/resume/rest.h"
 
-#include "steps/guard.h"
 #include "steps/rules.h"
 
 #include <string.h>
@@ -105,10 +104,12 @@ struct check_list {
 };
 
 static void add_check(struct check_list *l, struct passed_check c) {
+    c.path = c.item ? c.item->path : c.fan->path;
+    c.runs = c.fan->step->until && !c.pre && !c.is_verify;
+    c.is_planned = !c.runs && !origin_home(passed_check_origin(&c))->fan;
     const bool is_open_wait = !c.pre && !c.is_verify && c.fan->owner->status != ITEM_OVER;
-    const bool gives_secret = passed_check_runs(&c) && c.fan->step->secret; /* a second login can end the first one */
-    if ((c.is_recent || ((is_open_wait || l->has_loss) && !gives_secret)) &&
-        !names_has(l->run->waived, passed_check_path(&c)))
+    const bool gives_secret = c.runs && c.fan->step->secret; /* a second login can end the first one */
+    if ((c.is_recent || ((is_open_wait || l->has_loss) && !gives_secret)) && !names_has(l->run->waived, c.path))
         *arena_push(l->arena, l->items, l->n, l->cap) = c;
 }
 
@@ -116,7 +117,7 @@ static void add_check(struct check_list *l, struct passed_check c) {
 static void add_preconditions(struct check_list *l, const struct item *it, const struct check *all, size_t n) {
     for (const struct check *c = all; c && c < all + n; c++)
         if (!c->is_warning && !(c->is_lasting && it->status == ITEM_INSIDE))
-            add_check(l, (struct passed_check){it->fan, it, .pre = c});
+            add_check(l, (struct passed_check){it->fan, it, c->expr, .pre = c});
 }
 
 size_t run_passed_checks(struct arena *a, const struct run *r, struct passed_check **ret) {
@@ -133,10 +134,11 @@ size_t run_passed_checks(struct arena *a, const struct run *r, struct passed_che
             const size_t at = it ? it->done_at : f->skipped_at;
             const bool is_done = it && it->status == ITEM_OVER && it->outcome == OUT_OK && !it->rescuing && !it->claimed;
             if (is_guard || (is_done && (st->kind == STEP_WAIT || (may_run && step_tests_again(st, it->with)))))
-                add_check(&l, (struct passed_check){f, it, .is_recent = is_after_changes(changes, f, at),
+                add_check(&l, (struct passed_check){f, it, is_guard ? st->cond : st->until ? st->until : st->wait,
+                                                    .is_recent = is_after_changes(changes, f, at),
                                                     .may_be_own = !is_after_changes(all_changes, f, at)});
             if (is_done && st->verify)
-                add_check(&l, (struct passed_check){f, it, .is_verify = true});
+                add_check(&l, (struct passed_check){f, it, st->verify, .is_verify = true});
             if (is_done || (it && it->status == ITEM_INSIDE && !it->rescuing)) {
                 add_preconditions(&l, it, st->pre, st->npre);
                 add_preconditions(&l, it, st->sub ? st->sub->pre : NULL, st->sub ? st->sub->npre : 0);
@@ -148,32 +150,18 @@ size_t run_passed_checks(struct arena *a, const struct run *r, struct passed_che
 }
 
 struct origin passed_check_origin(const struct passed_check *c) {
-    const struct runbook *sub = c->fan->step->sub;
-    for (size_t i = 0; c->pre && sub && i < sub->npre; i++)
-        if (c->pre == &sub->pre[i])
-            return origin_of_runbook(c->item);
+    if (c->pre && c->pre->in == c->fan->step->sub)
+        return origin_of_runbook(c->item);
     return c->item ? origin_of_item(c->item) : origin_of_fan(c->fan);
 }
 
 const char *passed_check_key(struct arena *a, const struct passed_check *c) {
-    return arena_printf(a, "%s %p", path_use(a, c->fan->path), (const void *)passed_check_condition(c));
-}
-
-bool passed_check_runs(const struct passed_check *c) {
-    return c->fan->step->until && !c->pre && !c->is_verify;
-}
-
-bool passed_check_is_planned(const struct passed_check *c) {
-    return !passed_check_runs(c) && !origin_home(passed_check_origin(c))->fan;
-}
-
-const char *passed_check_path(const struct passed_check *c) {
-    return c->item ? c->item->path : c->fan->path;
+    return arena_printf(a, "%s %p", path_use(a, c->fan->path), (const void *)c->condition);
 }
 
 const char *passed_check_title(const struct evaluator *ev, const struct passed_check *c) {
     if (c->pre || c->is_verify)
-        return arena_printf(ev->arena, "%s: %s", c->pre ? "precondition" : "verify", passed_check_condition(c)->text);
+        return arena_printf(ev->arena, "%s: %s", c->pre ? "precondition" : "verify", c->condition->text);
     if (!c->item && !c->fan->step->title)
         return arena_printf(ev->arena, "it fails if %s", c->fan->step->cond->text);
     const struct scope scope = eval_scope(ev, passed_check_origin(c));
@@ -182,16 +170,9 @@ const char *passed_check_title(const struct evaluator *ev, const struct passed_c
 
 const char *passed_check_warning(const struct evaluator *ev, const struct passed_check *c, struct evaluated now) {
     return arena_printf(ev->arena, "'%s' (%s) had passed, and %s now. %s%sThe later steps of this run can be the reason. "
-                                   "quorate does not wait for it again.", passed_check_path(c), passed_check_title(ev, c),
+                                   "quorate does not wait for it again.", c->path, passed_check_title(ev, c),
                         now.status == CALL_OK ? "does not hold" : "cannot be checked",
                         c->pre ? with_period(ev->arena, now.why) : "", c->pre ? " " : "");
-}
-
-const struct expr *passed_check_condition(const struct passed_check *c) {
-    const struct step *st = c->fan->step;
-    if (c->pre || c->is_verify)
-        return c->pre ? c->pre->expr : st->verify;
-    return !c->item ? st->cond : st->until ? st->until : st->wait;
 }
 
 /* The recorded inputs are those that were approved. Only a secret has to come from the present ones. */

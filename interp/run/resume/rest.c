@@ -91,7 +91,7 @@ static const struct val *find_scope(struct arena *a, const struct run *r) {
     struct map *begun = map_new(a);
     struct passed_check *checks;
     for (size_t i = run_passed_checks(a, r, &checks); i-- > 0;)
-        if (passed_check_runs(&checks[i]) || checks[i].is_recent)
+        if (checks[i].runs || checks[i].is_recent)
             val_map_set(a, scope, path_use(a, checks[i].fan->path), val_bool(a, false));
     for (struct map_iter i = map_iter(r->fans); map_next(&i);) {
         const struct fan *f = i.value;
@@ -154,17 +154,16 @@ static void note_checks(const struct evaluator *ev, const struct evaluator *last
     const size_t n = run_passed_checks(a, r, &all);
     for (const struct passed_check *c = all; c && c < all + n; c++) {
         const bool is_shipped = passed_check_origin(c).in->is_shipped;
-        const struct evaluated now = passed_check_is_planned(c) ? passed_check_judge(ev, c, NULL)
-                                                                : (struct evaluated){.ok = true};
+        const struct evaluated now = c->is_planned ? passed_check_judge(ev, c, NULL) : (struct evaluated){.ok = true};
         const char *text = NULL;
         if (c->is_recent)
-            text = arena_printf(a, "'%s' (%s) had passed%s. It must hold again before the next change.", passed_check_path(c),
+            text = arena_printf(a, "'%s' (%s) had passed%s. It must hold again before the next change.", c->path,
                                 passed_check_title(ev, c), now.ok ? "" : ", and does not hold now");
         else if (!now.ok && (!is_shipped || (last->state && passed_check_judge(last, c, NULL).ok)))
             text = arena_printf(a, "Warning: %s", passed_check_warning(ev, c, now));
-        else if (!is_shipped && !passed_check_is_planned(c))
+        else if (!is_shipped && !c->is_planned)
             text = arena_printf(a, "'%s' (%s) had passed. quorate tests it again before the next change, and warns if it does "
-                                   "not hold.", passed_check_path(c), passed_check_title(ev, c));
+                                   "not hold.", c->path, passed_check_title(ev, c));
         if (text && (c->is_recent || !map_get(told, passed_check_key(a, c)))) {
             map_put(told, passed_check_key(a, c), told);
             val_list_add(a, notes, val_str(a, text));

@@ -38,25 +38,23 @@ bool run_has_loss_left(const struct run *r);
 struct passed_check {
     const struct fan *fan;
     const struct item *item;  /* NULL for `fail` */
+    const struct expr *condition;
     const struct check *pre;  /* a precondition of the step or of its runbook; or NULL */
     bool is_verify;
     bool is_recent;           /* a wait or a guard after which no change has begun. It must hold again. The others only warn */
     bool may_be_own;          /* a failed attempt or an unfinished loss has begun since. They do not count as changes */
+    bool runs;                /* its test needs the command of an `until` */
+    bool is_planned;          /* the state of the main runbook is enough for its test, so the plan of a resume has the result */
+    const char *path;
 };
 
 /* Without a loss left, the checks that only warn are the waits and guards of the open groups. */
 size_t run_passed_checks(struct arena *a, const struct run *r, struct passed_check **ret);
 struct origin passed_check_origin(const struct passed_check *c);
-const struct expr *passed_check_condition(const struct passed_check *c);
 /* Returns a text that is the same for all items of a loop. */
 const char *passed_check_key(struct arena *a, const struct passed_check *c);
-/* Whether its test needs the command of an `until`. */
-bool passed_check_runs(const struct passed_check *c);
-/* Whether the state of the main runbook is enough for its test, so that the plan of a resume has the result. */
-bool passed_check_is_planned(const struct passed_check *c);
 /* Returns the sentence for a check that only warns. */
 const char *passed_check_warning(const struct evaluator *ev, const struct passed_check *c, struct evaluated now);
-const char *passed_check_path(const struct passed_check *c);
 const char *passed_check_title(const struct evaluator *ev, const struct passed_check *c);
 /* Returns the call that repeats a step with `until` once, without its callbacks. `with` is NULL if an input is missing. */
 struct act_call passed_check_call(const struct evaluator *ev, const struct passed_check *c);

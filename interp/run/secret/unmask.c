@@ -22,14 +22,7 @@ static const struct val *without(struct arena *a, const struct val *was) {
         return was;
     if (was->kind == VAL_STRING || has_masked_key(was))
         return val_unobserved(a, gone);
-    struct val *out = was->kind == VAL_MAP ? val_map_new(a) : val_list_new(a);
-    for (size_t i = 0; i < val_len(was); i++) {
-        if (was->kind == VAL_MAP)
-            val_map_set(a, out, was->map.pairs[i].key, without(a, was->map.pairs[i].val));
-        else
-            val_list_add(a, out, without(a, was->list.items[i]));
-    }
-    return out;
+    return val_convert_each(a, was, without);
 }
 
 const struct val *unmask_value(struct exec *x, const struct val *was, const struct val *now) {

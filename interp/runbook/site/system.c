@@ -98,19 +98,6 @@ const struct system *system_of_runbook(struct loader *ld, const char *name) {
 
 /* ---- the keys of a cluster ---- */
 
-static struct val *without(struct arena *a, const struct val *map, const char *const *keys) {
-    struct val *rest = val_map_new(a);
-    for (const struct val_pair *p = map->map.pairs; p && p < map->map.pairs + val_len(map); p++) {
-        const char *const *key = keys;
-        while (*key && strcmp(*key, p->key) != 0)
-            key++;
-        if (!*key)
-            val_map_set_marked(a, rest, p->key, p->mark, p->val);
-    }
-    rest->mark = map->mark;
-    return rest;
-}
-
 static bool is_secret(const struct val *decl) {
     return !strcmp(val_get_str(decl, "type", ""), "secret") || !strcmp(val_get_str(decl, "items", ""), "secret");
 }
@@ -125,7 +112,7 @@ static const struct val *set_input(struct arena *a, const struct val *decl, cons
         diag_hint(err, err->last, "name its source, as in %s: { from: \"env:NAME\" }", p->key);
         return decl;
     }
-    struct val *own = without(a, decl, replaced);
+    struct val *own = val_map_without(a, decl, replaced);
     val_map_set_marked(a, own, is_source ? "from" : "default", p->mark, is_source ? val_get(p->val, "from") : p->val);
     if (is_source && !is_secret(decl))
         val_map_set_marked(a, own, "required", p->mark, val_bool(a, true));
@@ -135,7 +122,7 @@ static const struct val *set_input(struct arena *a, const struct val *decl, cons
 static const struct val *set_inputs(struct arena *a, const char *system, const struct val *inputs, const struct val *with,
                                     struct err *err) {
     static const char *const none[] = {NULL};
-    struct val *all = val_is(inputs, VAL_MAP) ? without(a, inputs, none) : val_map_new(a);
+    struct val *all = val_is(inputs, VAL_MAP) ? val_map_without(a, inputs, none) : val_map_new(a);
     const char **names = arena_array(a, const char *, val_len(all) + 1);
     for (size_t i = 0; i < val_len(all); i++)
         names[i] = all->map.pairs[i].key;
@@ -172,7 +159,7 @@ const struct val *system_merge(struct loader *ld, const struct system *system, c
     for (const char *const *key = of_site; *key; key++)
         if (val_pair(doc, *key))
             err_add(err, val_pair(doc, *key)->mark, "misplaced-key", "'%s' is a key of the site, not of a system", *key);
-    struct val *all = without(a, doc, reading_is_meant(written) ? forms : of_site);
+    struct val *all = val_map_without(a, doc, reading_is_meant(written) ? forms : of_site);
     for (const struct val_pair *p = written->map.pairs; p < written->map.pairs + val_len(written); p++)
         val_map_set_marked(a, all, p->key, p->mark, p->val);
     if (val_is(with, VAL_MAP))
