@@ -41,20 +41,25 @@ static bool is_as_begun(struct arena *a, const struct run *r, const struct fan *
     return use_has(a, val_get(r->uses, path_use(a, f->path)), f->step, aspect);
 }
 
-/* A step inside a loop has one fan for each item. If one of them runs again, the others keep their results. */
+/* Returns the same text for all items of the loops around the step, and for all uses of its file. */
+static const char *place_in_file(struct arena *a, const struct fan *f) {
+    return arena_printf(a, "%p %s", (const void *)f->step->in->src, step_use(a, "", f->step));
+}
+
+/* If a step runs again in one item or in one use, the others keep their results. */
 const char *edits_find_begun(struct arena *a, const struct run *r, bool repeats) {
     const struct val *restarts = run_restarts(a, r, NULL);
     struct map *repeated = map_new(a);
     for (struct map_iter it = map_iter(r->fans); map_next(&it);)
         if (waits_to_repeat(it.value) || (repeats && has_failed(r, it.value, restarts)))
-            map_put(repeated, path_use(a, ((const struct fan *)it.value)->path), repeated);
+            map_put(repeated, place_in_file(a, it.value), repeated);
     for (struct map_iter it = map_iter(r->fans); r->uses && map_next(&it);) {
         const struct fan *f = it.value;
         if (f->status == FAN_WAITING || f->blocked || is_as_begun(a, r, f, ASPECT_TEXT) ||
             (repeats && is_in_restart(f, restarts)))
             continue;
-        if (!is_as_begun(a, r, f, ASPECT_OPENING) || (has_begun(f) && !map_get(repeated, path_use(a, f->path))))
-            return f->path;
+        if (!is_as_begun(a, r, f, ASPECT_OPENING) || (has_begun(f) && !map_get(repeated, place_in_file(a, f))))
+            return path_use(a, f->path);
     }
     return NULL;
 }

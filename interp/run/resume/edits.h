@@ -4,7 +4,7 @@
 
 #include "run/events/run.h"
 
-/* Returns the path of a step that has begun and is now different, or NULL. repeats: the failed steps can differ, because they
+/* Returns the use of a step that has begun and is now different, or NULL. repeats: the failed steps can differ, because they
  * begin again or stay failed. */
 const char *edits_find_begun(struct arena *a, const struct run *r, bool repeats);
 /* Returns the paths of the opened steps that differ from r->uses. */

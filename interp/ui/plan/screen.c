@@ -425,7 +425,7 @@ static void print_continuation(struct arena *a, const struct plan *p, const stru
     print_before(w, s, out);
     print_after(a, w, tree, s, out);
     buf_addc(out, '\n');
-    plan_rows_print(a, tree, s, out);
+    plan_rows_print(a, tree, false, s, out);
     buf_addc(out, '\n');
     print_warnings(a, p, tree, s, out);
     if (r)
@@ -464,7 +464,7 @@ void plan_screen(const struct plan *p, const struct site *site, const struct pla
         buf_addc(out, '\n');
         if (w->is_verbose)
             para_line(out, s, 0, 0, LOOK_BOLD, "Steps");
-        plan_rows_print(a, tree, s, out);
+        plan_rows_print(a, tree, true, s, out);
         if (w->is_verbose)
             plan_details_after(p, s, out);
         buf_addc(out, '\n');

@@ -220,10 +220,10 @@ static void print_rows(struct printer *p, const struct plan_row *first, size_t i
     }
 }
 
-void plan_rows_print(struct arena *a, const struct plan_tree *t, struct style s, struct buf *out) {
+void plan_rows_print(struct arena *a, const struct plan_tree *t, bool is_whole, struct style s, struct buf *out) {
     struct printer p = {.arena = a, .style = s, .out = out};
     size_t marks = 0;
-    bool is_safe = true;
+    bool is_safe = is_whole;
     for (const struct plan_row *row = t->first; row; row = row->next)
         marks += row->no_return != NULL;
     if (t->first)

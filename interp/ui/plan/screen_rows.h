@@ -5,6 +5,7 @@
 #include "ui/plan/tree.h"
 #include "ui/terminal/style.h"
 
-void plan_rows_print(struct arena *a, const struct plan_tree *t, struct style s, struct buf *out);
+/* is_whole: no step has run before the first row. */
+void plan_rows_print(struct arena *a, const struct plan_tree *t, bool is_whole, struct style s, struct buf *out);
 
 #endif
