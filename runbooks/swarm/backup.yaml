@@ -61,7 +61,7 @@ preconditions:
     check: (state.swarm.engines[inputs.node] or {}).answers ~= false
     message: >-
       The engine of ${{ inputs.node }} does not answer (${{ suggest('diagnose') }} shows the
-      reason). Start it, and try again.
+      reason, and whether it may start).
     fix: ${{ swarm.other_backup_node(state.swarm) }}
   - id: node-is-manager
     check: swarm.is_working_manager(state.swarm, inputs.node)

@@ -60,7 +60,7 @@ local function reports(c, names)
   return facts
 end
 
--- The start of a machine also starts its members of the other clusters. The second result: the machine must never return.
+-- The start of a machine also starts its members of the other clusters. The second result says why it must never start.
 local function warn_of_machine(state, member)
   if not state[name].members[member].unreachable then return nil end
   for _, part in ipairs(sorted(keys(state))) do
@@ -71,8 +71,8 @@ local function warn_of_machine(state, member)
       if seen(other, "kind") == "primary" then
         return "Before you start " .. member .. ", keep the clients of " .. part .. " from it, as a repair has attested."
       end
-      return "Do not start " .. member .. " with its old disk, because a repair of " .. part ..
-        " has attested that it never returns.", true
+      local ban = "a repair of " .. part .. " has attested that it never returns"
+      return "Do not start " .. member .. " with its old disk, because " .. ban .. ".", ban
     end
   end
 end
@@ -186,11 +186,18 @@ findings.no_leader = finding {
   when = function(state)
     local c = state[name]
     if c.leading[1] then return nil end
-    local advice, can_promote = leaderless.advise(c)
-    for _, member in ipairs(advice and take(c.down, 12) or {}) do
-      local warning = warn_of_machine(state, member)
-      if warning then advice = advice .. " " .. warning end
+    local warnings = ""
+    for _, member in ipairs(take(c.down, 12)) do
+      local warning, ban = warn_of_machine(state, member)
+      if ban then
+        c = copy(c)
+        c.members[member].banned_because = ban
+      elseif warning then
+        warnings = warnings .. " " .. warning
+      end
     end
+    local advice, can_promote = leaderless.advise(c)
+    advice = advice and advice .. warnings
     local offered = (not can_promote or c.best) and advice and choices(c) or list{}
     local starts, notes = start.list_ways(c)
     local first_try = try_start(c)

@@ -20,6 +20,8 @@ local function down(s, id, n)
   if e.answers and (e.node_id ~= id or e.control and m and m.reachability == "unreachable") then return nil end
   local text = lib.label(n, id) .. " is " .. n.state .. (n.message and " (" .. n.message .. ")" or "")
   if e.refuses then return text .. " according to the leader, but its engine runs (" .. tostring(e.why) .. "). Repair the network between them" end
+  local danger = n.name and library "swarm/startup".danger(s, n.name)
+  if danger then return text .. ". " .. danger end
   if not e.answers then return text .. ". Start its engine, or use " .. (n.in_raft and "swarm/replace-manager" or "swarm/clean-nodes") end
   if id == s.leader then return text .. " according to its own record, although it is the leader. See the log of its engine" end
   return text .. " according to the leader, but its engine answers quorate. Repair the network between them"

@@ -54,9 +54,11 @@ local function object_by_data(c, name)
   return rival and "quorate cannot exclude that " .. rival .. " has led since", rival ~= nil
 end
 
+-- `banned_because` is from another cluster on the same machine (findings.lua).
 -- Returns why the stopped member must not start with its data and settings, or nil. The second result is true for a mere doubt.
 function lib.object(c, name)
   local own = c.members[name]
+  if own.banned_because then return own.banned_because end
   if members.is_single(c) or c.kind == "primary" and members.facts(own).starts_as == "replica" then return nil end
   if memory.is_replaced(own) and not all(c.members, memory.is_replaced) then return "another member has led since" end
   if c.kind == "primary" then
@@ -125,8 +127,9 @@ end
 
 local function describe_objections(c, verdict)
   local parts = map(take(verdict.refused, 2), function(one)
-    local is_role_known = c.kind == "majority" or members.facts(c.members[one.name]).starts_as
-    return "Do not start " .. one.name .. (is_role_known and "" or " as the leader") .. ", because " .. one.why .. "."
+    local m = c.members[one.name]
+    local is_for_any_role = c.kind == "majority" or m.banned_because or members.facts(m).starts_as
+    return "Do not start " .. one.name .. (is_for_any_role and "" or " as the leader") .. ", because " .. one.why .. "."
   end)
   if verdict.doubtful[1] and not any(verdict.allowed, function(name) return may_lead(c, name) end) then
     local suspects = members.names(c, function(m) return m.role == "down" and can_have_led(m) end)

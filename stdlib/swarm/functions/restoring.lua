@@ -41,6 +41,8 @@ end
 
 local function need_engine(case)
   if case.e.answers then return nil end
+  local danger = library "swarm/startup".danger(case.s, case.name)
+  if danger then return danger .. ". Or set up " .. describe_wanted_machine(case) end
   return swarm.describe_engine(case.s, case.name) .. ". Start the engine first, because quorate must read its version and " ..
     "its data folder. If this machine is lost, set up " .. describe_wanted_machine(case)
 end

@@ -100,7 +100,8 @@ sentences.instead_of_survivor = func {
               inputs = { survivor = swarm.best_survivor(s) } }
     end
     return { fix = list{ fix }, text = swarm.describe_engine(s, name) ..
-      ". A new cluster can be forced only on a manager that answers. Start the engine of an old manager." }
+      ". A new cluster can be forced only on a manager that answers. " ..
+      (library "swarm/startup".danger(s, name) or "Start the engine of an old manager") .. "." }
   end,
 }
 
