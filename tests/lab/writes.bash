@@ -155,7 +155,7 @@ replica_is_delayed() {
 }
 
 # The primary returns without its data, before the replicas notice it. Needs: start_empty NODE
-# ARGUMENTS: for the failover after the empty primary was stopped again.
+# WORD ARGUMENT...: diagnose must name the word. The arguments are for the failover after the empty primary was stopped again.
 primary_returns_empty() {
 	start_client
 	on node1 "systemctl stop $unit"
@@ -164,12 +164,12 @@ primary_returns_empty() {
 	start_empty node1
 	until_ 20 same 'primary alone alone' roles
 	type_in 'quorate diagnose'
-	names "$screen" 'node1 lacks'
+	names "$screen" "$1"
 	runs 5 rejoin --input node=node2
 	on node1 "systemctl stop $unit"
 	"$lab" heal node1 node2 node3
 	begin_repair
-	runs 0 failover --input new=node3 "$@"
+	runs 0 failover --input new=node3 "${@:2}"
 	rejoin_all node1
 	judge node3
 	same 100 eval 'entries node3 | grep -c ^first/'

@@ -12,7 +12,9 @@ load postgresql
 
 # The settings move into the data folder, and the unit becomes like that of PGDG's packages.
 use_red_hat_layout() {
-	local node old_unit=$unit old_data=$data old_config=$config
+	local node old_unit=$unit old_data=$data old_config=$config type=notify
+	# The servers from conda-forge cannot tell systemd that they are ready.
+	on node1 "ldd $bin/postgres | grep -q libsystemd" || type=exec
 	unit=postgresql-$version data=/var/lib/pgsql/$version/data config=/var/lib/pgsql/$version/data
 	for node in $(hosts); do
 		on "$node" sh -e <<-SH
@@ -22,7 +24,7 @@ use_red_hat_layout() {
 			cp -a $old_config/pg_*.conf $data
 			cp -a $old_config/conf.d/lab.conf $data/postgresql.conf
 			rm -r ${old_config%/*}
-			printf '%s\n' '[Unit]' After=network.target '[Service]' Type=notify User=postgres Environment=PGDATA=$data/ \
+			printf '%s\n' '[Unit]' After=network.target '[Service]' Type=$type User=postgres Environment=PGDATA=$data/ \
 				'ExecStart=$bin/postgres -D \${PGDATA}' KillMode=mixed KillSignal=SIGINT TimeoutSec=0 \
 				'[Install]' WantedBy=multi-user.target >/usr/lib/systemd/system/$unit.service
 			systemctl daemon-reload

@@ -31,7 +31,7 @@ start_empty() {
 
 @test "diverged histories need a decision" { histories_diverge; }
 @test "a promotion that takes effect late gives no second primary" { promotion_is_late 7; }
-@test "an empty primary does not replace the data of the replicas" { primary_returns_empty --discard node1; }
+@test "an empty primary does not replace the data of the replicas" { primary_returns_empty primary=node2 --discard node1; }
 
 @test "a delayed replica is not promoted, and does not delay the failover" {
 	replica_is_delayed

@@ -28,7 +28,7 @@ release_promotion() { on "$1" mv /opt/redis-cli /usr/bin && promote_by_hand "$1"
 
 @test "diverged histories need a decision" { histories_diverge; }
 @test "a promotion that takes effect late gives no second primary" { promotion_is_late 1; }
-@test "an empty primary does not replace the data of the replicas" { primary_returns_empty; }
+@test "an empty primary does not replace the data of the replicas" { primary_returns_empty 'node1 lacks'; }
 
 @test "a replica with the priority 0 is not promoted" {
 	replica_is_delayed
@@ -85,15 +85,20 @@ release_promotion() { on "$1" mv /opt/redis-cli /usr/bin && promote_by_hand "$1"
 	works node1 node2 node3
 }
 
-@test "the replicas keep a copy if their primary starts with a short append-only file" {
+@test "a primary with a short append-only file starts only with give_up, and its replicas keep a copy" {
 	cli node1 set newest 1
 	until_ 10 same 1 cli node2 get newest
 	crash node1
 	on node1 'truncate -s -5 /var/lib/redis/appendonlydir/*.incr.aof'
 	until_ 10 same 'down alone alone' roles
 	type_in 'quorate diagnose'
-	says "$screen" redis/start
+	names "$screen" redis/start
 	type_in 'quorate run redis/start'
+	exits "$screen" 1
+	names "$screen" redis/failover give_up=true
+	same 'down alone alone' roles
+	same 1 cli node2 exists newest
+	type_in 'quorate run redis/start --input give_up=true'
 	exits "$screen" 0
 	until_ 30 led_by node1
 	same 0 cli node2 exists newest
