@@ -336,6 +336,21 @@ test("the CA is not rotated under UCP, or if it is a custom CA", function()
   assert(obstacle(function(s) s.cluster.custom_ca = true end):find("custom CA", 1, true))
 end)
 
+test("no refusal advises a start that would erase the state of a manager", function()
+  local all_state = state(function(s)
+    s.engines.node3 = { answers = false, why = "connection refused", startup = { role = "manager", root = "/d", members = {} } }
+    s.nodes.id3.state = "down"
+  end)
+  local s, site = all_state.swarm, { nodes = { node3 = {} } }
+  local inputs = { node = "node3", engine = "", address = "", file = "b.tar" }
+  all_state.backup = {}
+  for _, text in ipairs { swarm.instead_of_survivor(s, "node3").text, swarm.obstacle_to_renewal(s, list{ "node3" }, false),
+                          swarm.restore_needs(all_state, inputs, site, {}).text,
+                          (select(2, swarm.healthy.holds(all_state))) } do
+    assert(text:find("can delete everything in /d/swarm", 1, true) and not text:find("Start "), text)
+  end
+end)
+
 local function all_findings(change)
   local r = {}
   for _, code in ipairs(all) do
