@@ -14,7 +14,7 @@ load postgresql
 use_red_hat_layout() {
 	local node old_unit=$unit old_data=$data old_config=$config type=notify
 	# The servers from conda-forge cannot tell systemd that they are ready.
-	on node1 "ldd $bin/postgres | grep -q libsystemd" || type=exec
+	on node1 "ldd $bin/postgres | grep -q libsystemd" || type='exec'
 	unit=postgresql-$version data=/var/lib/pgsql/$version/data config=/var/lib/pgsql/$version/data
 	for node in $(hosts); do
 		on "$node" sh -e <<-SH
