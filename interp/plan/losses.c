@@ -74,6 +74,8 @@ const struct val *step_losses(struct arena *a, const struct step *st, const stru
         const struct val *value = id ? lost_value(a, st->def, state, with, val_get_str(val_at(entries, i), "from", NULL)) : NULL;
         struct val *loss = val_map_new(a);
         val_map_set(a, loss, "text", val_str(a, text_with(a, val_get_str(val_at(entries, i), "text", ""), with)));
+        if (val_is(value, VAL_BOOL) && !value->boolean)
+            val_map_set(a, loss, "is_kept", val_bool(a, true));
         if (id)
             val_map_set(a, loss, "id", val_str(a, has_data(value) ? id_with_value(a, id, value) : id));
         val_list_add(a, losses, loss);
@@ -140,7 +142,7 @@ const char *losses_remaining(struct arena *a, const struct val *losses, const ch
     bool has_restored = false;
     for (size_t i = 0; i < val_len(losses); i++) {
         const char *id = val_get_str(val_at(losses, i), "id", NULL), *own = val_get_str(val_at(losses, i), "text", "");
-        if (id && val_get_int(restored, id, INT64_MIN) > position)
+        if (val_get(val_at(losses, i), "is_kept") || (id && val_get_int(restored, id, INT64_MIN) > position))
             has_restored = true;
         else
             text = text ? arena_printf(a, "%s and %s", text, own) : own;

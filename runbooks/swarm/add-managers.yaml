@@ -160,6 +160,9 @@ steps:
   - { id: services, uses: swarm.until_services_run, on_failure: continue }
 
 postconditions:
+  - id: data-in-place
+    check: swarm.describe_waiting_data(state.swarm) == ""
+    message: ${{ swarm.describe_waiting_data(state.swarm) }}
   - id: odd-managers
     check: state.swarm.quorum.voters % 2 == 1
     message: ${{ swarm.describe_even_swarm(state.swarm) }}

@@ -57,6 +57,11 @@ preconditions:
     check: state.swarm.quorum.held
     message: ${{ swarm.quorum_problem(state.swarm) }}.
     fix: ${{ swarm.repair_fix(state.swarm) }}
+  - id: not-replaced
+    check: count(swarm.abandoned_workers(state.swarm)) == 0
+    message: >-
+      This swarm is new and has no services, so its backup must not replace one of the old swarm.
+      To see the way back: ${{ suggest('diagnose') }}
   - id: node-answers
     check: (state.swarm.engines[inputs.node] or {}).answers ~= false
     message: >-

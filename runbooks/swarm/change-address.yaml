@@ -306,6 +306,9 @@ steps:
     on_failure: continue
 
 postconditions:
+  - id: data-in-place
+    check: swarm.describe_waiting_data(state.swarm) == ""
+    message: ${{ swarm.describe_waiting_data(state.swarm) }}
   - id: managers-agree
     check: swarm.managers_agree(state.swarm)
     message: ${{ swarm.describe_disagreement() }}

@@ -71,3 +71,9 @@ steps:
       node_id: ${{ item.node_id }}
       name: ${{ item.name }}
       may_return: ${{ not item.certain }}
+      place: ${{ swarm.keeps_labels(state.swarm, item, inputs.nodes) and "keep" or nil }}
+
+postconditions:
+  - id: data-in-place
+    check: swarm.describe_waiting_data(state.swarm) == ""
+    message: ${{ swarm.describe_waiting_data(state.swarm) }}

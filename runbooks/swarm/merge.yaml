@@ -183,6 +183,9 @@ steps:
   - { id: agreed, uses: swarm.until_managers_agree, on_failure: continue }
 
 postconditions:
+  - id: data-in-place
+    check: swarm.describe_waiting_data(state.swarm) == ""
+    message: ${{ swarm.describe_waiting_data(state.swarm) }}
   - id: one-swarm
     check: count(merge.apart(state.swarm, inputs.keep)) == 0
     message: >-

@@ -26,7 +26,9 @@ inputs:
   grace:
     type: duration
     default: ${{ swarm.default_grace(state.swarm, run.attested) }}
-    description: How long to wait for the missing managers (30s if all are attested, otherwise 2m)
+    description: >-
+      How long to wait for the missing managers. The default is 2m, 30s if all are attested, and 0s
+      if empty machines have certainly replaced them
   replacements: { type: duration, default: 1m, description: How long to wait for empty machines }
   autolock:
     type: string
@@ -142,7 +144,8 @@ steps:
   # 1. Prefer the return of the managers. Nothing is lost yet.
   - id: grace
     title: Wait for ${{ swarm.describe_missing_managers(state.swarm) }} to come back
-    if: seen(state.swarm.quorum, "held") ~= nil  # locked managers do not notice each other
+    # Locked managers do not notice each other.
+    if: seen(state.swarm.quorum, "held") ~= nil and inputs.grace ~= "0s"
     uses: swarm.until_quorum
     timeout: ${{ swarm.remaining_grace(state.swarm, inputs.grace) }}
     on_failure: continue
@@ -210,7 +213,11 @@ steps:
   - id: force
     <<: *force
     if: not state.swarm.quorum.held
-  - { id: found, uses: swarm.until_workers_ready, on_failure: continue }
+  # A worker can need half a minute. If no old manager can return, their tasks move first.
+  - id: found
+    if: not swarm.are_former_managers_wiped(state.swarm)
+    uses: swarm.until_workers_ready
+    on_failure: continue
 
   # 3. Old managers that answer leave and join again, before they can form a second swarm.
   - id: return
@@ -226,7 +233,10 @@ steps:
       copy: ${{ inputs.copy_aside }}
       as_worker: ${{ inputs.rejoin_as_workers }}
       data_path_addr: ${{ inputs.data_path_addr[item.name] }}
-  - { id: calm, uses: swarm.until_node_states_known, on_failure: continue }
+  - id: calm
+    if: not steps.found.skipped
+    uses: swarm.until_node_states_known
+    on_failure: continue
 
   # 4. Empty machines take the place of the lost ones.
   - id: machines
@@ -248,6 +258,7 @@ steps:
       copy: ${{ inputs.copy_aside }}
       as_worker: ${{ inputs.rejoin_as_workers }}
       data_path_addr: ${{ inputs.data_path_addr[item.name] }}
+  - { id: workers, if: steps.found.skipped, uses: swarm.until_workers_ready, on_failure: continue }
 
   # 5. Reach an odd number of managers, and let the swarm settle.
   - id: add
@@ -283,6 +294,9 @@ steps:
   - { id: agreed, uses: swarm.until_managers_agree, on_failure: continue }
 
 postconditions:
+  - id: data-in-place
+    check: swarm.describe_waiting_data(state.swarm) == ""
+    message: ${{ swarm.describe_waiting_data(state.swarm) }}
   - id: reachable
     check: swarm.describe_cut_off(state.swarm) == ""
     message: ${{ swarm.describe_cut_off(state.swarm) }}

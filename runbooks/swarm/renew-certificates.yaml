@@ -101,6 +101,9 @@ steps:
   - { id: agreed, uses: swarm.until_managers_agree, on_failure: continue }
 
 postconditions:
+  - id: data-in-place
+    check: swarm.describe_waiting_data(state.swarm) == ""
+    message: ${{ swarm.describe_waiting_data(state.swarm) }}
   - id: result-managers-agree
     check: swarm.managers_agree(state.swarm)
     message: ${{ swarm.describe_disagreement() }}

@@ -157,6 +157,7 @@ steps:
               availability: ${{ item.availability }}
           - id: forget
             title: Delete the config that has kept the labels of ${{ item.name }}
+            if: not swarm.waits_for_data(state.swarm, item.name)
             uses: swarm.forget_place
             with: { name: "${{ item.name }}" }
       - id: labels
@@ -193,6 +194,9 @@ steps:
   - { id: agreed, uses: swarm.until_managers_agree, on_failure: continue }
 
 postconditions:
+  - id: data-in-place
+    check: swarm.describe_waiting_data(state.swarm) == ""
+    message: ${{ swarm.describe_waiting_data(state.swarm) }}
   - id: managers-agree
     check: swarm.managers_agree(state.swarm)
     message: ${{ swarm.describe_disagreement() }}

@@ -68,6 +68,16 @@ preconditions:
       advice: If you have copied the folder yourself, or do not need it
       runbook: swarm/reset-node
       inputs: { copy: false }
+  - id: can-save
+    check: not inputs.copy or count(swarm.with_unsaved_tasks(state.swarm, inputs.nodes)) == 0
+    message: >-
+      The tasks on ${{ table.concat(swarm.with_unsaved_tasks(state.swarm, inputs.nodes), ", ") }}
+      may have the only copy of their definitions and secrets. To let quorate save them, add an
+      ssh:// URL for root to the site file.
+    fix:
+      advice: If you can deploy them again from your own files
+      runbook: swarm/reset-node
+      inputs: { copy: false }
 
 steps:
   - id: reset
@@ -148,6 +158,12 @@ steps:
       - { id: services, uses: swarm.until_services_run, on_failure: continue }
 
 postconditions:
+  - id: data-in-place
+    check: swarm.describe_waiting_data(state.swarm) == ""
+    message: ${{ swarm.describe_waiting_data(state.swarm) }}
+  - id: deployed
+    check: swarm.describe_undeployed(state.swarm) == ""
+    message: ${{ swarm.describe_undeployed(state.swarm) }}
   - id: result-joined
     check: inputs.join == "no" or count(swarm.not_joined(state.swarm, inputs.nodes)) == 0
     message: >-

@@ -132,6 +132,9 @@ steps:
     on_failure: continue
 
 postconditions:
+  - id: data-in-place
+    check: swarm.describe_waiting_data(state.swarm) == ""
+    message: ${{ swarm.describe_waiting_data(state.swarm) }}
   - id: moved
     check: not swarm.advertises(state.swarm, inputs.node, inputs.old_address)
     message: >-

@@ -7,6 +7,7 @@ description: |
   the backup to an empty machine with the same engine version. It starts the engine and forces a new
   cluster there. Then new machines join in place of the other managers. The runbook keeps the
   existing swarm folder under another name. All changes that were made after the backup are lost.
+  A new swarm without services is replaced, and loses its secrets, configs and networks.
   The machine can have a new name and a new address. The swarm then moves to this address, as in
   swarm/change-address: each node joins again, with its labels, and its tasks restart. This needs a
   root shell on one worker, or on a second empty machine.
@@ -84,6 +85,7 @@ state:
   backup: { probe: docker.archive, with: { file: "${{ inputs.file }}" } }
 
 vars:
+  new_swarm: ${{ swarm.replaceable_swarm(state.swarm, state.backup) }}
   new_address: ${{ swarm.address_after_restore(inputs.address, site.nodes[inputs.node]) or "" }}
   # The preconditions judge these inputs together, so that the first refusal lists all requirements.
   given:
@@ -107,20 +109,20 @@ preconditions:
     check: not swarm.two_swarms
     message: ${{ swarm.problem_summary(state.swarm) }}
   - id: no-quorum
-    check: not swarm.has_quorum(state.swarm)
+    check: not swarm.has_quorum(state.swarm) or vars.new_swarm.leader ~= nil
     message: >-
       The swarm has its quorum, so there is nothing to restore. A restore would undo all changes
       that were made after the backup.
     fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: no-refusal
-    check: count(swarm.refusing_managers(state.swarm)) == 0
-    message: ${{ swarm.quorum_problem(state.swarm) }}.
+    check: count(swarm.refusing_managers(swarm.before_restore(state.swarm))) == 0
+    message: ${{ swarm.quorum_problem(swarm.before_restore(state.swarm)) }}.
   - id: no-survivor
-    check: count(swarm.survivors(state.swarm)) == 0
+    check: count(swarm.survivors(swarm.before_restore(state.swarm))) == 0
     message: >-
       The state of a manager still exists on
-      ${{ table.concat(swarm.survivors(state.swarm), ', ') }}. This state is probably newer than the
-      backup. ${{ swarm.quorum_problem(state.swarm) }}.
+      ${{ table.concat(swarm.survivors(swarm.before_restore(state.swarm)), ', ') }}. This state is
+      probably newer than the backup. ${{ swarm.quorum_problem(swarm.before_restore(state.swarm)) }}.
     fix: ${{ swarm.repair_fix(state.swarm) }}
   # Each of these refusals lists all needs.
   - id: engine-answers
@@ -169,8 +171,8 @@ preconditions:
       inputs: { managers: "${{ inputs.managers + 1 }}" }
   - id: start-first
     severity: warning
-    check: swarm.cheaper_start(state.swarm) == ""
-    message: ${{ swarm.cheaper_start(state.swarm) }}
+    check: swarm.cheaper_start(swarm.before_restore(state.swarm)) == ""
+    message: ${{ swarm.cheaper_start(swarm.before_restore(state.swarm)) }}
 
 steps:
   - id: unpack
@@ -183,11 +185,21 @@ steps:
       node: ${{ inputs.node }}
       file: ${{ inputs.file }}
       made: ${{ state.backup.made }}
+      may_be_older: ${{ state.backup.manifest == false or nil }}
       key_file: ${{ inputs.key_file }}
       root: ${{ state.swarm.engines[inputs.node].root_dir }}
       old_address: &old_address ${{ vars.new_address ~= "" and inputs.address or nil }}
       data_path_addr: >-
         ${{ vars.new_address ~= "" and swarm.data_path_after_restore(state.backup, inputs) or nil }}
+
+  - id: dissolve
+    title: End the new swarm of ${{ vars.new_swarm.leader }}, and keep a copy of its folder
+    if: vars.new_swarm.leader ~= nil
+    uses: swarm.dissolve
+    with:
+      leader: ${{ vars.new_swarm.leader }}
+      cluster_id: ${{ vars.new_swarm.id }}
+      nodes: ${{ vars.new_swarm.nodes }}
 
   - id: stop
     title: Stop the engine of ${{ inputs.node }}

@@ -173,6 +173,9 @@ steps:
   - { id: services, uses: swarm.until_services_run, on_failure: continue }
 
 postconditions:
+  - id: data-in-place
+    check: swarm.describe_waiting_data(state.swarm) == ""
+    message: ${{ swarm.describe_waiting_data(state.swarm) }}
   - id: result-ucp-healthy
     check: ucp.other_managers_problem(state.ucp, state.swarm, {}) == ""
     message: >-

@@ -3,6 +3,9 @@
 local merge = library "merge"
 local rules = {}
 
+-- Whether the step has ended a swarm without services (swarm.dissolve).
+local function is_dissolved(state, before) return state.swarm.dissolved ~= nil and state.swarm.dissolved == before.swarm.leader end
+
 -- The rule ignores events, because no plan can prevent the failure of managers.
 rules.held_quorum = rule {
   summary = "A step never makes the swarm lose its quorum",
@@ -10,7 +13,7 @@ rules.held_quorum = rule {
   why = "without a majority of its managers, a swarm starts no tasks and accepts no changes until managers return or a new cluster is forced",
   never = function(state, before, by)
     if by == "event" or not before or not before.swarm or not seen(before.swarm.quorum, "held") then return nil end
-    if state.swarm.quorum.held then return nil end
+    if is_dissolved(state, before) or state.swarm.quorum.held then return nil end
     return "the swarm loses its quorum (" .. swarm.picture(state.swarm) .. ")"
   end,
 }
@@ -24,7 +27,7 @@ rules.last_copy = rule {
   needs = { "swarm" },
   why = "only the managers' Raft state has the services, secrets, configs and networks. Without this state, only a backup helps",
   never = function(state, before, by)
-    if by == "event" or not before or not before.swarm then return nil end
+    if by == "event" or not before or not before.swarm or is_dissolved(state, before) then return nil end
     local engines = state.swarm.engines
     for _, e in pairs(engines) do
       if has(e) then return nil end
@@ -47,7 +50,7 @@ rules.last_manager = rule {
   why = "a swarm without a manager cannot be changed, and none of its nodes can be promoted",
   never = function(state, before, by)
     if by == "event" or not before or not before.swarm or next(state.swarm.managers) ~= nil then return nil end
-    if next(before.swarm.managers) == nil then return nil end
+    if next(before.swarm.managers) == nil or is_dissolved(state, before) then return nil end
     return "the swarm has no manager left"
   end,
 }

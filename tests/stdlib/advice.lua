@@ -24,6 +24,8 @@ local exceptions = {
   -- The first advice replaces a constraint. The second is only for services without local volumes.
   { "stdlib/swarm/lib/scheduler.lua", "Pin the service to that node" },
   { "stdlib/swarm/lib/scheduler.lua", "Remove the constraint" },
+  -- This replaces a constraint, too.
+  { "stdlib/swarm/lib/placement.lua", "--constraint-add node.id==" },
   -- Docker refuses this while a service uses the network, and the advice creates it again.
   { "stdlib/swarm/lib/overlay_mtu.lua", "docker network rm" },
   -- These texts are scripts that actions run.

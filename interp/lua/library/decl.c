@@ -70,7 +70,8 @@ const struct field schema_fields[] = {
 static const struct field loss_fields[] = {
     {"text", F_STRING, true, "the data, such as \"the labels of ${node}\". ${NAME} becomes the value of the input NAME", NULL, NULL},
     {"id", F_STRING, false, "the name by which `restores` refers to the data, such as \"labels ${node}\"", NULL, NULL},
-    {"from", F_STRING, false, "the field with the lost value in the result of `before`. Only this value restores the data", NULL,
+    {"from", F_STRING, false, "the field with the lost value in the result of `before`. Only this value restores the data. "
+     "With false, the step does not lose it", NULL,
      NULL},
     {0},
 };

@@ -130,13 +130,15 @@ static const char *describe_losses(struct live *l, const struct val *losses, con
     for (size_t i = 0; losses && !line && i < p->nlines; i++)
         line = strcmp(p->lines[i].path, l->item->path) ? NULL : &p->lines[i];
     for (size_t i = 0; line && i < val_len(losses); i++) {
+        if (val_get(val_at(losses, i), "is_kept"))
+            continue;
         const char **to = plan_find_restorer(x->arena, p, &x->restorers, line, val_at(losses, i)) ? &restored : &lost;
         const char *text = val_get_str(val_at(losses, i), "text", "");
         *to = *to ? arena_printf(x->scratch, "%s and %s", *to, text) : text;
     }
     return restored
                ? arena_printf(x->scratch, "%s; a later step restores %s", lost ? lost : restored, lost ? restored : "this data")
-               : destroys;
+               : losses_remaining(x->scratch, losses, destroys, NULL, 0);
 }
 
 bool request_attestation(struct live *l, const struct def *action, const struct val *with, const char *title) {

@@ -73,7 +73,7 @@ const struct event_info event_infos[EV_COUNT] = {
                    {"accepts", "for a prompt: its choices, or the type and the limits of its value"},
                    {"subject", "for an approval: the text without the site and the loss"},
                    {"destroys", "for an approval: the data that the action destroys"},
-                   {"losses", "this data as a list of {text, id}, if a later step can restore a part of it"},
+                   {"losses", "this data as a list of {text, id, is_kept}, if a later step can restore a part of it"},
                    {"differs", "for an approval: how the step differs from the plan. --yes does not answer such a question"},
                    {"permanent", "true if this data cannot be restored"},
                    {"disk", "for an attestation: true if the operator attests that nothing needs the old data of the machine. "

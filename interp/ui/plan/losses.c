@@ -8,7 +8,7 @@ static void say_named_losses(struct tree_builder *b, struct instance *in, const 
     const struct plan_line *l = in->line;
     struct phrase *lost = NULL;
     for (size_t i = 0; i < val_len(losses); i++) {
-        if (plan_find_restorer(a, b->plan, &b->restorers, l, val_at(l->losses, i)))
+        if (val_get(val_at(l->losses, i), "is_kept") || plan_find_restorer(a, b->plan, &b->restorers, l, val_at(l->losses, i)))
             continue;
         if (lost)
             phrase_add_text(a, lost, " and ");

@@ -86,8 +86,11 @@ static const struct val *find_restored(struct arena *a, const struct run *r) {
 /* The `destroys` of an action says "the node". Its `losses` have the name. */
 static const char *describe_losses(struct arena *a, const struct item *it) {
     const char *text = NULL;
-    for (size_t i = 0; i < val_len(it->losses); i++) {
-        const char *own = val_get_str(val_at(it->losses, i), "text", "");
+    const struct step *st = it->fan->step;
+    const struct val *losses = it->losses || st->kind != STEP_ACTION ? it->losses : val_get(st->def->decl, "losses");
+    for (size_t i = 0; i < val_len(losses); i++) {
+        const char *own = val_get_str(val_at(losses, i), "text", "");
+        own = it->losses ? own : text_with(a, own, redacted(a, it->with));
         text = text ? arena_printf(a, "%s and %s", text, own) : own;
     }
     return text ? text : step_declared_loss(it->fan->step);

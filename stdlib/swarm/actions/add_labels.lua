@@ -17,6 +17,7 @@ return action {
     end
     n.labels, n.availability = n.labels or {}, with.availability or n.availability
     for key, value in pairs(with.labels) do n.labels[key] = value end
+    library "swarm/placement".predict_home(state.swarm, state.swarm, with.node_id)
   end,
 
   run = function(ctx, with)

@@ -63,7 +63,7 @@ return action {
     local _, its = lib.info(ctx, with.node)
     if not its.ControlAvailable and its.LocalNodeState ~= "locked" then return {} end
     local plain, why = prepare(ctx, with)
-    return { missing = not plain and why or library "swarm/startup".stop_refusal(with.node) }
+    return { missing = not plain and why or library "swarm/startup".preview_settings(ctx, with.node) }
   end,
 
   programs = function(_, with) return control.programs(with.node, with.stop_command, with.start_command) end,

@@ -30,6 +30,7 @@ local function forced(state, with)
     local engine = m.name and s.engines[m.name]
     if engine and engine.answers and engine.node_id ~= other and engine.local_state ~= "locked" then
       nodes[other].ghost, nodes[other].why = true, m.name .. " has another node ID now"
+      nodes[other].is_wiped = contains(s.quorum.wiped or {}, other) or nil
     end
     if other ~= id then lib.leave_behind(state, other, m, copy(old)) end
   end
@@ -213,7 +214,9 @@ return action {
     for _, sentence in ipairs((found or why) and last_changes.describe(named_in_plan, found, why) or {}) do
       sentences[#sentences + 1] = sentence
     end
-    sentences[#sentences + 1] = task_data.describe_volumes(task_data.read(ctx, with.node))
+    local tasks = task_data.read(ctx, with.node) or list{}
+    sentences[#sentences + 1] = tasks[1] and "It runs " .. library "common/text".few_names(task_data.service_names(tasks)) .. "."
+    sentences[#sentences + 1] = task_data.describe_volumes(tasks)
     return { text = library "common/text".preview(sentences) }
   end,
 

@@ -3,7 +3,7 @@
 -- (swarmConnectTimeout in https://github.com/moby/moby/blob/master/daemon/cluster/cluster.go).
 
 local address, merge, moves = library "common/address", library "merge", library "swarm/moves"
-local join_needs, places = library "swarm/join_needs", library "swarm/places"
+local arrival, join_needs, places = library "swarm/arrival", library "swarm/join_needs", library "swarm/places"
 
 -- Members of Raft, by ID.
 local function voters(s)
@@ -24,17 +24,9 @@ local function was(state, before) return (before or state).swarm end
 local function member(s, e, with, id, state)
   local role = with.role or "manager"
   local n = lib.new_record(with.node, e, role, role == "manager", state)
-  n.availability, n.labels, n.ghost = with.availability or "active", copy(with.labels or {}), false
+  n.availability, n.labels, n.ghost = with.availability or "active", {}, false
   n.addr = with.advertise_addr or n.addr
   s.nodes[id] = n
-end
-
--- Whether a node lacks the labels or the availability of the step. quorate sets them after the join, so a node can lack them after an interrupted run.
-local function lacks(with, labels, availability)
-  for k, v in pairs(with.labels or {}) do
-    if labels[k] ~= v then return true end
-  end
-  return (with.availability or "active") ~= "active" and with.availability ~= availability
 end
 
 -- The record and the ID of the node, if it has joined with the role that the step asks for. nil if it has not joined, or if this is not known.
@@ -45,15 +37,9 @@ local function at_home(s, with)
   return nil
 end
 
--- Whether a record certainly lacks the labels or the availability of the step. Without a leader, records do not have these fields.
-local function bare(n, with) return n.labels ~= nil and n.availability ~= nil and lacks(with, n.labels, n.availability) end
-
-local function set_labels(ctx, via, engine, id, with)
-  lib.update_node(ctx, via, engine, id, function(spec)
-    spec.Labels = spec.Labels or {}
-    for k, v in pairs(with.labels or {}) do spec.Labels[k] = v end
-    spec.Availability = with.availability or "active"
-  end)
+-- Whether an interrupted step has certainly not finished after the join. Without a leader, records do not have these fields.
+local function bare(s, n, with)
+  return n.labels ~= nil and n.availability ~= nil and arrival.lacks(arrival.decide(s, with, places.all(s)[with.node]), n)
 end
 
 -- Sets the missing labels and availability of a node. The node must have joined already, with the role that the step asks for. `swarm`: the field Swarm in the
@@ -64,15 +50,7 @@ local function complete_join(ctx, with, swarm)
   local via, engine = lib.spokesman(ctx, with.node, true)
   local record = via and lib.record(engine, swarm.NodeID)
   if not record or record.Spec.Role ~= (with.role or "manager") or record.Status.State ~= "ready" then return nil end
-  local stored = places.list_configs(engine, with.node)
-  with = places.complete(with, places.newest(stored))
-  local is_bare = lacks(with, record.Spec.Labels or {}, record.Spec.Availability)
-  if is_bare then
-    ctx.progress("the node has joined already, so quorate only sets its labels and availability")
-    set_labels(ctx, via, engine, swarm.NodeID, with)
-  end
-  places.delete(engine, stored)
-  return is_bare
+  return arrival.apply(ctx, with, via, record)
 end
 
 -- A new node joins through the advertised address of the leader. If the node cannot connect to this address, the join fails before the swarm has a record of
@@ -158,15 +136,16 @@ return action {
     return {}
   end,
 
+  discards = function(state, with)
+    local one = merge.state_of_one(state, with)
+    return one and arrival.discards(one.swarm, with) or {}
+  end,
+
   effect = merge.effect_in_one(function(state, with, before)
     local old, manager = was(state, before), with.role ~= "worker"
-    with = places.complete(with, places.all(old)[with.node])
     local there, known = at_home(old, with)
-    if there and bare(there, with) and lib.decides(old) then
-      local n = state.swarm.nodes[known]
-      for k, v in pairs(with.labels or {}) do n.labels[k] = v end
-      n.availability = with.availability or "active"
-      places.predict(state.swarm, with.node, nil)
+    if there and bare(old, there, with) and lib.decides(old) then
+      arrival.predict(state.swarm, old, with, known)
       return { node_id = known }
     end
     if not possible(old, old.engines[with.node]) or old.split or (manager and not with.old_addresses and elsewhere(old)) then return false end
@@ -175,7 +154,7 @@ return action {
     local id, e = lib.future_id(with.node), s.engines[with.node]
     s.address_problem = e.machine and join_needs.address_problem(old.engines, with) or nil
     member(s, e, with, id, "ready")
-    places.predict(s, with.node, nil)
+    arrival.predict(s, old, with, id)
     e.answers, e.local_state, e.node_id, e.control, e.error = true, "active", id, manager, nil
     if e.machine then -- quorate will read both facts
       e.address, e.joined_through = address.host(with.advertise_addr) or e.address, s.managers[s.leader].addr
@@ -249,7 +228,7 @@ return action {
     if not one then return "pending" end
     local n, id = at_home(one.swarm, with)
     if not n then return "pending" end
-    if bare(n, places.complete(with, places.all(one.swarm)[with.node])) then return false end
+    if bare(one.swarm, n, with) then return false end
     return { node_id = id }
   end,
 
@@ -265,7 +244,11 @@ return action {
     take_back(ctx, with.node, false)
   end,
 
-  preview = join_needs.preview,
+  preview = function(ctx, with)
+    local r = join_needs.preview(ctx, with)
+    r.text = library "common/text".preview(concat(r.text or list{}, arrival.describe(with)))
+    return r
+  end,
 
   run = function(ctx, with)
     local node, role = with.node, with.role or "manager"
@@ -316,8 +299,7 @@ return action {
     library "swarm/old_networks".wait_for_removal(ctx, node, engine)
     local tokens = engine:get("/swarm", { timeout = 20 })
     if not tokens.ok then return lib.fail(ctx, via, "GET /swarm", tokens) end
-    local stored = places.list_configs(engine, node)
-    with = places.complete(with, places.newest(stored))
+    with = places.complete(with, places.newest((places.list_configs(engine, node))))
     if (ctx.run.attempt or 1) > 1 then remove_unfinished_record(ctx, with, via) end
     local function clean_up()
       local is_inactive = take_back(ctx, node, true)
@@ -352,13 +334,13 @@ return action {
       id = now.NodeID
       local record = lib.record(engine, id)
       if not record or record.Status.State ~= "ready" then return false end
-      return role == "worker" or (record.ManagerStatus ~= nil and record.ManagerStatus.Reachability == "reachable" and now.ControlAvailable)
+      local has_role = role == "worker" or (record.ManagerStatus or {}).Reachability == "reachable" and now.ControlAvailable
+      return has_role and record
     end)
     if not member then
       return ctx.fail(node .. ": quorate sent the join request, but could not confirm within 90 s that the node is ready as a " .. role, { unknown = true })
     end
-    if next(with.labels or {}) ~= nil or (with.availability or "active") ~= "active" then set_labels(ctx, via, engine, id, with) end
-    places.delete(engine, stored) -- the finding swarm.kept_place reports a config that is left
+    arrival.apply(ctx, with, via, member)
     return { node_id = id }
   end,
 }

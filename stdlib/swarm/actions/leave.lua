@@ -4,6 +4,7 @@
 local identity, merge = library "swarm/identity", library "merge"
 local folder_copy, join_needs = library "swarm/folder_copy", library "swarm/join_needs"
 local last_probe, places, task_data = library "swarm/last_probe", library "swarm/places", library "swarm/task_data"
+local placement, saved_tasks, text = library "swarm/placement", library "swarm/saved_tasks", library "common/text"
 
 -- Whether the engine can leave in this state. The engine must answer, and must not be locked, unless the step allows this. If the engine is in a swarm, it must have the expected node ID.
 -- If the engine is a manager, at least one other manager must report a leader, and all reported leaders must be the same. With `replaced_by`, a manager must
@@ -29,7 +30,7 @@ end
 local function left(s, e)
   local id = e.node_id
   e.local_state, e.control, e.node_id, e.error, e.leader, e.cluster_id = "inactive", false, nil, nil, nil, nil
-  e.members, e.cert_expires, e.joined_through, e.addresses = {}, nil, nil, nil
+  e.members, e.cert_expires, e.joined_through, e.addresses, e.tasks = {}, nil, nil, nil, nil
   if e.swarm_dir ~= "unknown" then e.swarm_dir = "empty" end
   local n = id and s.nodes[id]
   if n then n.in_raft, n.state, n.ghost, n.why = false, "down", true, "its engine has left the swarm" end
@@ -47,7 +48,7 @@ local leave = merge.effect_in_one(function(state, with)
   local e = s.engines[with.node]
   if not possible(s, e, with) then return false end
   local id, addresses = e.node_id, copy(e.addresses or {})
-  if e.local_state == "inactive" then return { node_id = with.node_id or "", addresses = {}, saved = "" } end
+  if e.local_state == "inactive" then return { node_id = with.node_id or "", addresses = {}, saved = "", kept = "" } end
   local is_copied = with.copy and e.control and e.swarm_dir == "present"
   local record = with.rejoin and not with.rejoin.via and s.nodes[id or ""]
   if record then places.predict(s, with.node, places.for_rejoin(id, record, with.rejoin)) end
@@ -66,7 +67,7 @@ local leave = merge.effect_in_one(function(state, with)
   elseif votes then
     lib.settle(s)
   end
-  return { node_id = id or "", addresses = addresses, saved = not is_copied and "" or nil }
+  return { node_id = id or "", addresses = addresses, saved = not is_copied and "" or nil, kept = "" }
 end)
 
 -- An engine waits 15 s for its swarm component to stop, and then answers "context deadline exceeded". After this error, the engine is still in the swarm, but
@@ -105,6 +106,43 @@ local function keep_place(ctx, with, id)
   places.store(ctx, engine, with.node, places.for_rejoin(id, settings, with.rejoin))
 end
 
+-- The services of the swarm that remains after this step, or nil if no manager lists them.
+local function list_remaining_services(with)
+  local s = last_probe.get()
+  local one = s and merge.state_of_one({ swarm = s }, { via = with.replaced_by or (with.rejoin or {}).via or with.via })
+  return one and swarm.has_quorum(one.swarm) and seen(one.swarm, "services") or nil
+end
+
+-- Without a list of the services, only the tasks themselves show their constraints.
+local function describe_tasks(ctx, with, e)
+  local tasks, services, r = task_data.read(ctx, with.node) or list{}, list_remaining_services(with), list{}
+  if services then
+    local unknown = task_data.find_unknown(tasks, services)
+    r[1] = unknown[1] and saved_tasks.describe(with.node, unknown) .. " The swarm does NOT start them again."
+  elseif #tasks > 0 then
+    r[1] = not seen(e, "tasks") and "It runs " .. text.few_names(task_data.service_names(tasks)) .. "." or nil
+    local stored = e.swarm_dir == "present" and library "swarm/task_store".read(ctx, with.node, e.root_dir, tasks) or {}
+    services = map(stored, function(task) return { constraints = (task.TaskTemplate.Placement or {}).Constraints } end)
+    local bound = placement.describe_bound_services({ services = services }, with.node, e.node_id)
+    r[#r + 1] = bound and bound .. "."
+  end
+  r[#r + 1] = task_data.describe_volumes(tasks)
+  return r
+end
+
+-- With `survivor`, a manager has the services, although it cannot list them. → the result of saved_tasks.save
+local function save_unknown_tasks(ctx, with, id)
+  if with.survivor or not saved_tasks.can_save(with.node) then return nil end
+  local tasks, services = task_data.read(ctx, with.node), list_remaining_services(with)
+  local has_record = not with.via and last_probe.get().nodes[id] ~= nil
+  if has_record and not (tasks and services) then return nil end
+  if not tasks then
+    return ctx.fail(with.node .. " does not list its containers, so quorate cannot save them. Try again. " ..
+      "A restart of its engine can help, but ends these tasks")
+  end
+  return saved_tasks.save(ctx, with.node, task_data.find_unknown(tasks, services or {}))
+end
+
 return action {
   summary  = "Make an engine leave its swarm. quorate demotes a manager first",
   describe = "make ${node} leave the swarm",
@@ -123,6 +161,7 @@ return action {
                via = { type = "node", description = "a manager of the swarm that the step changes; only needed if the site has several swarms" } },
   outputs  = { node_id = { type = "string", description = "former node ID; if the engine was in no swarm, the input `node_id` or an empty text" },
                saved = { type = "string", description = "path of the copy, if there is one" },
+               kept = { type = "string", description = "names the folder with saved tasks, if there is one" },
                addresses = { type = "map", description = "former {listen_addr, data_path_addr} of the node, as far as quorate could read them" } },
   changes  = { "swarm" },
   targets  = { "node", "node_id" },
@@ -180,8 +219,7 @@ return action {
     elseif with.copy and e.control then
       sentences[1] = "quorate cannot read its swarm folder and makes NO copy."
     end
-    sentences[#sentences + 1] = task_data.describe_volumes(task_data.read(ctx, with.node))
-    return { text = library "common/text".preview(sentences), missing = problem }
+    return { text = text.preview(concat(sentences, describe_tasks(ctx, with, e))), missing = problem }
   end,
 
   run = function(ctx, with)
@@ -202,6 +240,7 @@ return action {
       return ctx.fail(node .. ": its node ID is " .. (own == "" and "not known" or own) .. ", but the step expects " .. with.node_id .. ". So the node stays in its swarm")
     end
     local saved = prepare(site_ctx, with, answer.body)
+    local kept = save_unknown_tasks(site_ctx, with, own)
     if with.rejoin then keep_place(site_ctx, with, own) end
     if with.survivor then
       local manager = swarm.ask_engine(ctx, with.survivor)
@@ -255,6 +294,6 @@ return action {
       return now.LocalNodeState == "inactive"
     end)
     if not gone then return ctx.fail(node .. ": quorate sent the leave request, but could not confirm within 30 s that the node has left", { unknown = true }) end
-    return { node_id = id, addresses = addresses, saved = saved }
+    return { node_id = id, addresses = addresses, saved = saved, kept = kept }
   end,
 }

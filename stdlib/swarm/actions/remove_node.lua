@@ -51,7 +51,13 @@ return action {
 
   before = function(state, with)
     local one = merge.state_of_one(state, with)
-    return { labels = one and (one.swarm.nodes[with.node_id] or {}).labels }
+    local n = one and one.swarm.nodes[with.node_id]
+    if not n then return {} end
+    local id = swarm.node_id(one.swarm, with.name or "")
+    local successor = id ~= with.node_id and one.swarm.nodes[id]
+    local is_stored = with.place ~= nil and one.swarm.engines[with.name or ""] ~= nil
+    if successor and (is_stored or next((places.find_missing(successor, n))) == nil) then return { labels = false } end
+    return { labels = not is_stored and n.labels or nil } -- each later join of the machine applies its place
   end,
 
   attests = function(state, with)
@@ -96,11 +102,12 @@ return action {
       if got.status == 404 then return {} end
       return lib.fail(ctx, via, "GET /nodes/" .. id, got)
     end
+    local is_wiped = (((last_probe.get() or {}).nodes or {})[id] or {}).is_wiped
     local state, why
     local down = lib.poll(ctx, 60, 1, function()
       local r, g = lib.record(engine, id)
       state, why = r and r.Status.State, not r and lib.answer_text(g)
-      return g.status == 404 or state == "down" or state == "disconnected"
+      return g.status == 404 or state == "down" or state == "disconnected" or is_wiped and state == "unknown"
     end)
     if why and not down then
       return ctx.fail(via .. ": quorate could not find out whether node " .. name .. " (" .. id .. ") is down (" .. why .. "), so its record stays")

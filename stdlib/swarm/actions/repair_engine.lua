@@ -3,7 +3,7 @@
 
 local control, restart, startup = library "swarm/engine_control", library "swarm/restart", library "swarm/startup"
 
-local patience, crash_time = 120, 15 -- seconds for an engine that runs, and for one that has no process
+local patience = 120 -- seconds
 
 -- Arguments: FOLDER ASIDE PEERS FILE...
 -- A worker cannot find its managers without state.json (seen on Docker Engine 20.10.24), so this file gets the text PEERS.
@@ -48,18 +48,6 @@ local function move_folder(ctx, node, u)
   local done = ctx.exec{ argv = list{ "mv", "--", u.root .. "/swarm", aside }, on = node, timeout = 120 }
   if done.ok then ctx.log(node .. ": its swarm folder moved to " .. aside) end
   return done, aside
-end
-
--- Waits until the engine answers, or has died. → the engine, as from swarm.ask_engine
-local function await_engine(ctx, node)
-  local e, last_alive = nil, ctx.now()
-  lib.poll(ctx, patience, 2, function()
-    e = swarm.ask_engine(ctx, node)
-    if e.answers then return true end
-    if (startup.read(ctx, node, e) or {}).has_process ~= false then last_alive = ctx.now() end
-    return ctx.now() - last_alive > crash_time * 1000
-  end)
-  return e
 end
 
 local function start(ctx, with)
@@ -154,7 +142,7 @@ return action {
       if must_demote and not e.answers then set_role(ctx, with, "manager") end
       if not e.answers then problem = start(ctx, with) end
     end
-    e = await_engine(ctx, node)
+    e = restart.await_engine(ctx, node)
     if not e.answers or e.local_state == "error" then
       if must_demote and not e.answers then set_role(ctx, with, "worker") end
       return fail(ctx, node, e, problem)

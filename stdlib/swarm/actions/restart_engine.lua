@@ -2,7 +2,7 @@
 -- swarm/restart has the prediction.
 
 local control, restart, startup = library "swarm/engine_control", library "swarm/restart", library "swarm/startup"
-local docker, task_data, text = library "docker", library "swarm/task_data", library "common/text"
+local docker, task_data = library "docker", library "swarm/task_data"
 
 local patience = 90 -- seconds until the leader knows that the old tasks have ended
 
@@ -80,9 +80,8 @@ return action {
   programs = function(_, with) return control.programs(with.node, with.stop_command, with.start_command) end,
 
   preview = function(ctx, with)
-    local loss = task_data.describe_volumes(task_data.read(ctx, with.node))
     local _, key_problem = read_key(ctx, with, library "swarm/last_probe".engine(with.node) or {})
-    return { text = text.preview(list{ loss }), missing = key_problem }
+    return { text = task_data.describe_stop(ctx, with.node), missing = key_problem or startup.preview_settings(ctx, with.node) }
   end,
 
   run = function(ctx, with)

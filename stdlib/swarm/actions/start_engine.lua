@@ -3,7 +3,7 @@
 -- A manager of an autolocked swarm is locked after every start (https://docs.docker.com/engine/swarm/swarm_manager_locking/). While the swarm has its quorum,
 -- quorate reads the unlock key from another manager. quorate sends the key only to the locked engine.
 
-local control = library "swarm/engine_control"
+local control, restart = library "swarm/engine_control", library "swarm/restart"
 
 return action {
   summary  = "Start the engine of a node with a command of the site, and unlock the engine if another manager returns the key",
@@ -45,32 +45,26 @@ return action {
 
   run = function(ctx, with)
     local node = with.node
-    local engine, swarm, done = ctx.docker(node), {}, nil
     local timer, state = control.find_timer(ctx, node, with.command)
-    local function answers()
-      if not engine:get("/_ping", { timeout = 30 }).ok then return false end
-      local answer
-      answer, swarm = lib.info(ctx, node, 30)
-      return answer.ok
-    end
-    local up = control.renewing(ctx, timer, function()
+    local done
+    local e = control.renewing(ctx, timer, function()
       -- The timer's start command may still run. A second start command at the same time could start a second engine.
       if state == "fired" then
         ctx.log(node .. ": the timer has already begun to start its engine")
-        if lib.poll(ctx, 60, 1, answers) then return true end
+        local has_started = lib.poll(ctx, 60, 1, function() return lib.info(ctx, node, 30).ok end)
+        if has_started then return restart.await_engine(ctx, node) end
       end
       done = control.run(ctx, node, with.command)
-      if not done.ok then return false end
-      -- Without a quorum the API of a manager answers only after about 22 s (seen on Docker Engine 20.10.24).
-      return lib.poll(ctx, 120, 1, answers)
+      return done.ok and restart.await_engine(ctx, node) or {}
     end)
-    if done and not done.ok then
-      return ctx.fail(node .. ": " .. done.command .. ": " .. tostring(done.message), { unknown = done.failure == "timeout" })
+    if not e.answers then
+      done = done or { ok = true, command = "the start by its timer" }
+      local may_start = done.ok and not e.closed or done.failure == "timeout"
+      return ctx.fail(node .. ": " .. restart.describe_failure(ctx, node, done), { unknown = may_start })
     end
-    if not up then return ctx.fail(node .. ": its engine was started (" .. done.command .. "), but does not answer after 120 s", { unknown = true }) end
     if timer then control.remove_timer(ctx, timer) end
     -- A restored manager has no quorum, so an unlock by hand would hang, and block the forced cluster.
-    if swarm.LocalNodeState == "locked" and not with.restored then control.unlock(ctx, node) end
+    if e.local_state == "locked" and not with.restored then control.unlock(ctx, node) end
     return {}
   end,
 }

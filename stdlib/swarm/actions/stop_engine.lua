@@ -116,12 +116,10 @@ return action {
   programs = function(_, with) return control.programs(with.node, with.command, with.start_command) end,
 
   preview = function(ctx, with)
-    local task_data = library "swarm/task_data"
-    local loss = task_data.describe_volumes(task_data.read(ctx, with.node))
     local edit = ((library "swarm/last_probe".engine(with.node) or {}).leftovers or {}).log
     return { missing = edit == "unread" and "The engine of " .. with.node .. " would start with a Raft log that an " ..
       "interrupted run has edited. First run: " .. suggest{ runbook = "swarm/remove-leftovers" } or
-      startup.stop_refusal(with.node), text = loss and list{ loss } or nil }
+      startup.preview_settings(ctx, with.node), text = library "swarm/task_data".describe_stop(ctx, with.node) }
   end,
 
   run = function(ctx, with)
@@ -138,6 +136,8 @@ return action {
     local pids, why = control.processes(ctx, node, known.root)
     if not pids then return refuse("quorate could not find its folder " .. known.root .. " and its process through a shell (" .. why .. ")") end
     if #pids == 0 then return refuse("no engine has files open in " .. known.root .. ", so quorate would not be able to detect the end of its process") end
+    local refusal = startup.check_settings(ctx, node, known.root)
+    if refusal then return ctx.fail(node .. ": quorate did not stop its engine. " .. refusal) end
     local danger = risk(ctx, swarm, with.only_manager)
     if danger then return refuse("the swarm could lose its quorum (" .. danger .. ")") end
     local start, timer = with.start_command or control.start_command(with.command), nil

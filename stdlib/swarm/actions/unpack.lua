@@ -4,6 +4,7 @@
 
 local address, own_addresses = library "common/address", library "swarm/own_addresses"
 local control, node_key = library "swarm/engine_control", library "swarm/node_key"
+local saved_tasks, task_data, text = library "swarm/saved_tasks", library "swarm/task_data", library "common/text"
 
 -- → why the unlock key does not fit the backup, or nil
 local function check_unlock_key(ctx, with)
@@ -29,6 +30,30 @@ local function readdress(ctx, with)
   return json.encode(settings)
 end
 
+-- The running tasks that the backup may not know, by node. `answers`: from task_data.read_members.
+local function find_unknown(answers, with)
+  return filter(map(answers, function(tasks, node)
+    return filter(tasks or list{}, function(task) return with.may_be_older or task_data.is_newer(node, task, with.made) end)
+  end), function(tasks) return #tasks > 0 end)
+end
+
+local function describe_tasks(ctx, with)
+  local answers = task_data.read_members(ctx)
+  local r, unknown = task_data.describe_newer(answers, with.made), find_unknown(answers, with)
+  local nodes = sorted(keys(unknown), function(node) return saved_tasks.can_save(node) and 1 or 0 end)
+  for _, node in ipairs(take(nodes, 3)) do r[#r + 1] = saved_tasks.describe(node, unknown[node]) end
+  r[#r + 1] = nodes[4] and "It saves such tasks on " .. #nodes - 3 .. " more nodes, if it has a root shell there."
+  return r
+end
+
+-- The restored manager has its old ID and labels at once, so quorate cannot hold its services back.
+local function describe_empty_machine(ctx, node)
+  local e = library "swarm/last_probe".engine(node)
+  local got = e and not e.node_id and ctx.docker(node):get("/volumes", { timeout = 10 })
+  if not got or not got.ok or #(got.body.Volumes or {}) > 0 then return nil end
+  return "Neither the backup nor " .. node .. " has volumes. If the old manager had some, restore them first."
+end
+
 return action {
   summary  = "Unpack the swarm folder of a backup on its node, beside the folder in use",
   describe = "unpack ${file} on ${node}",
@@ -39,7 +64,9 @@ return action {
                file = { type = "path", required = true, description = "tar.gz or tar of a swarm folder, on this machine" },
                key_file = { type = "path", exists = true, description = "file with the unlock key, which must fit the backup" },
                made = { type = "number", description = "time of the backup in ms since 1970. The plan names newer tasks" },
+               may_be_older = { type = "boolean", description = "`made` is only the time of the file, so all tasks are saved" },
                root = { type = "string", required = true, description = "DockerRootDir of the node's engine" } },
+  outputs  = { kept = { type = "string", description = "a line for each folder with saved tasks" } },
   changes  = list{},
   needs    = { "swarm" },
   destroys = "all changes of the swarm since the backup, once the folder is put in place; the node's current swarm folder is kept under another name",
@@ -47,14 +74,15 @@ return action {
   on_unknown = "again",
   membership = "swarm",
 
-  attests = function(state, with) return control.attests(state, with) end,
-  effect = function() end,
+  attests = function(state, with) return control.attests({ swarm = library "swarm/unused".without(state.swarm) }, with) end,
+  effect = function() return { kept = "" } end,
 
   preview = function(ctx, with)
-    local losses = with.made and library "swarm/task_data".describe_newer(ctx, with.made) or {}
+    local losses = with.made and describe_tasks(ctx, with) or list{}
+    losses[#losses + 1] = describe_empty_machine(ctx, with.node)
     local s = with.old_address and library "swarm/last_probe".get()
-    losses[#losses + 1] = s and library "swarm/task_data".describe_unbound(ctx, swarm.living_workers(s)) or nil
-    return { missing = check_unlock_key(ctx, with), text = library "common/text".preview(losses) }
+    losses[#losses + 1] = s and task_data.describe_unbound(ctx, swarm.living_workers(s)) or nil
+    return { missing = check_unlock_key(ctx, with), text = text.preview(losses) }
   end,
 
   programs = function(_, with) return list{ { on = with.node, programs = list{ "tar", "gzip" } } } end,
@@ -62,6 +90,11 @@ return action {
   run = function(ctx, with)
     local why = check_unlock_key(ctx, with) or
       control.unpack(ctx, with.node, with.file, with.root, with.old_address and readdress(ctx, with))
-    return why and ctx.fail(why) or {}
+    if why then return ctx.fail(why) end
+    local folders = list{}
+    for node, tasks in pairs(with.made and find_unknown(task_data.read_members(ctx), with) or {}) do
+      folders[#folders + 1] = saved_tasks.save(ctx, node, tasks)
+    end
+    return { kept = table.concat(folders, "\n") }
   end,
 }

@@ -380,6 +380,9 @@ findings.manager_unavailable = finding {
         r[#r + 1] = { what = "The leader cannot reach the manager " .. name .. ", although its machine runs",
                       evidence = list{ name .. " " .. lib.no_report(e), counts[1] },
                         advice = leaderless.access_advice(list{ name }) }
+      elseif not lib.is_available(m) and moves.advise_on_silent(s, name) then
+        r[#r + 1] = { what = "The manager " .. name .. " has another address", evidence = counts,
+                      advice = moves.advise_on_silent(s, name) }
       elseif id ~= s.leader and not lib.is_available(m) and not (e and e.answers) and not can_start(s, name) then
         silent[#silent + 1] = { name = name, text = name .. " is " .. lib.last_seen(s, m) }
       end

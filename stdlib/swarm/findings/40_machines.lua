@@ -184,8 +184,9 @@ findings.old_error = finding {
 findings.next_start = finding {
   summary = "A running engine would fail at its next start",
   see = { "https://github.com/docker/docs/issues/16059", "https://github.com/moby/moby/pull/50467" },
-  causes = { "daemon.json has live-restore, or the firewall-backend nftables of Docker 29. A swarm allows neither." },
-  remedy = "Remove the setting. The engine needs no restart.",
+  causes = { "daemon.json has live-restore, or the firewall-backend nftables of Docker 29. A swarm allows neither.",
+             "daemon.json has a mistake, or repeats an option of the unit." },
+  remedy = "Correct the settings. The engine needs no restart.",
   severity = "warning",
   needs = { "swarm" },
   when = function(state)

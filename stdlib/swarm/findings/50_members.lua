@@ -103,8 +103,9 @@ local function describe_unknown(s, names)
            plural(#names, "it", "them"),
            evidence = map(take(names, 5), function(name)
              local e = s.engines[name]
-             return next(e.members) ~= nil and name .. " looks for managers at " .. manager_addresses(e) or
-               name .. " knows no manager"
+             local tasks = seen(e, "tasks") and ", and still runs " .. names_text(keys(e.tasks)) or ""
+             if next(e.members) == nil then return name .. " knows no manager" .. tasks end
+             return name .. " looks for managers at " .. manager_addresses(e) .. tasks
            end),
            advice = "If " .. names_text(names) .. plural(#names, " belongs", " belong") ..
              " to another swarm that you need, remove " ..
@@ -138,7 +139,8 @@ findings.other_swarm = finding {
                     advice = "Run quorate diagnose again in a minute. If nothing has changed, restart the engine of " .. name,
                       fix = reset(list{ name }) }
     end
-    if #groups.unknown > 0 then r[#r + 1] = describe_unknown(s, groups.unknown) end
+    local is_replaced = #swarm.abandoned_workers(s) > 0 -- swarm.replaced has the way forward
+    if #groups.unknown > 0 and not is_replaced then r[#r + 1] = describe_unknown(s, groups.unknown) end
     return r
   end,
 }
@@ -197,7 +199,8 @@ findings.kept_place = finding {
       elseif not found.fix then
         found.advice = "When " .. name .. " runs and is in no swarm, quorate repair joins it. " .. how_to_stay_outside{ name }
       end
-      r[#r + 1] = not swarm.can_join(s, name) and found or nil -- swarm.stale_record reports empty machines
+      local is_reported = swarm.can_join(s, name) or not lacking and swarm.waits_for_data(s, name)
+      r[#r + 1] = not is_reported and found or nil -- see swarm.stale_record and swarm.data_missing
     end
     local _, why = seen(s, "places")
     return r, why and list{ "whether a run has left a machine outside the swarm (" .. why .. ")" } or nil

@@ -47,6 +47,22 @@ findings.volume_warning = func {
   end,
 }
 
+findings.data_missing = finding {
+  summary = "A machine has joined without the volumes of its services",
+  causes = { "The machine has a new disk. quorate holds back the label or the constraint that would start a service empty." },
+  remedy = "Restore the volume on this machine. Then set the label or the constraint with the printed command.",
+  severity = "fault",
+  is_outage = false,
+  needs = { "swarm" },
+  when = function(state)
+    local waiting_data = library "swarm/waiting_data"
+    return map(take(waiting_data.list_held(state.swarm), most), function(held)
+      return { what = text.few_names(held.services) .. " must wait for data on " .. held.name, evidence = list{ held.text },
+               advice = waiting_data.advise(held), is_lasting = true }
+    end)
+  end,
+}
+
 findings.volume_left = finding {
   summary = "A service has moved to another node, and its data has stayed behind",
   description = "This is a fault for 24 hours after the only task of a service has got a new volume. Otherwise it is a warning.",

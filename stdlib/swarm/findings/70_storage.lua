@@ -37,7 +37,10 @@ findings.backup_missing = finding {
   remedy = "Run swarm/backup now, and then regularly.",
   severity = "warning",
   needs = { "swarm", "backup_folder" },
-  when = function(state, now) return library "common/upkeep".find_missing_backup(state, now, "swarm", "the swarm", ".tar.gz") end,
+  when = function(state, now)
+    if #swarm.abandoned_workers(state.swarm) > 0 then return nil end -- see swarm.replaced
+    return library "common/upkeep".find_missing_backup(state, now, "swarm", "the swarm", ".tar.gz")
+  end,
 }
 
 return findings

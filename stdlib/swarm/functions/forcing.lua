@@ -119,8 +119,9 @@ functions.instead_of_blocked_survivor = func {
 -- An attested manager will not come back, so it is enough to wait until the loss of the quorum is confirmed.
 functions.default_grace = func {
   summary = "default_grace(swarm, attested) → how long to wait for missing managers: \"30s\" if all of them are attested, " ..
-            "otherwise \"2m\"",
+            "otherwise \"2m\". It is \"0s\" if too few managers have their state for an election",
   call = function(s, attested)
+    if s.quorum.wiped then return "0s" end
     return all(keys(lib.absent(s)), function(name) return contains(attested, name) end) and "30s" or "2m"
   end,
 }
@@ -138,6 +139,14 @@ functions.former_managers = func {
   summary = "former_managers(swarm) → the former managers; the names of the managers in leftover_nodes",
   call = function(s)
     return map(filter(left_over(s), function(x) return x.role == "manager" end), function(x) return x.name end)
+  end,
+}
+
+functions.are_former_managers_wiped = func {
+  summary = "are_former_managers_wiped(swarm) → whether all old records belong to managers that have lost their state",
+  call = function(s)
+    local records = left_over(s)
+    return #records > 0 and all(records, function(x) return s.nodes[x.node_id].is_wiped end)
   end,
 }
 
@@ -173,7 +182,9 @@ functions.machines_back = func {
 functions.node_states_known = func {
   summary = "node_states_known(swarm) → whether every node is ready, down or disconnected",
   call = function(s)
-    return s.quorum.held and all(s.nodes, function(n) return n.state == "ready" or n.state == "down" or n.state == "disconnected" end)
+    return s.quorum.held and all(s.nodes, function(n)
+      return n.state == "ready" or n.state == "down" or n.state == "disconnected" or library "swarm/wiped".is_gone(n)
+    end)
   end,
 }
 

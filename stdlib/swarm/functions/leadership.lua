@@ -1,7 +1,7 @@
 -- Asks the managers whether the swarm has its quorum. Only the library itself uses these functions.
 
 local with_engine = library "docker/nodes".with_engine
-local leaderless, loss_watch = library "swarm/leaderless", library "swarm/loss_watch"
+local leaderless, loss_watch, wiped = library "swarm/leaderless", library "swarm/loss_watch", library "swarm/wiped"
 local internal = {}
 
 -- The timeout of GET /nodes, in seconds. Just after the loss of the leader, an engine can take 20 s to answer (seen on Docker Engine 20.10.24), so quorate has
@@ -40,7 +40,7 @@ internal.ask_managers = func {
 -- Before a new cluster is forced, all managers that answer must report the loss of the quorum for `steady` seconds without interruption. The managers start the
 -- election of a new leader up to 20 s after the loss of the old one (see `election`). Also, engines can return outdated answers for about 17 s (seen on Docker
 -- Engine 20.10.24). If the loss is still not certain after `patience` seconds, quorate does not force a new cluster. The rounds of earlier probes count
--- towards `steady` (see lib/loss_watch.lua).
+-- towards `steady` (see lib/loss_watch.lua). One round is enough if no election can succeed (see lib/wiped.lua).
 
 local steady, patience, every = 30, 180, 3
 
@@ -49,15 +49,19 @@ internal.confirm_quorum_loss = func {
     "report the loss of the quorum; for runs",
   call = function(ctx, node, is_repeated)
     local start = ctx.now()
-    if not is_repeated then ctx.progress("making sure for " .. steady .. " s that the quorum is lost") end
+    local may_count = ((library "swarm/last_probe".get() or {}).quorum or {}).wiped ~= nil
     while true do
       local engines = ctx.all(map(with_engine(ctx.nodes), function(_, name)
-        return function() return (swarm.ask_engine(ctx, name)) end
+        return function() return ((may_count and swarm.read_engine or swarm.ask_engine)(ctx, name)) end
       end))
       local views = swarm.ask_managers(ctx, engines)
       local doubt, is_final = loss_watch.add_round(ctx.now(), engines, views)
       if is_final then return ctx.fail(doubt) end
-      if (loss_watch.seconds(node) or 0) >= steady then return end
+      local ids = may_count and not doubt and views[node] and wiped.find(ctx, engines, views) or nil
+      wiped.confirm(ids)
+      if ids or (loss_watch.seconds(node) or 0) >= steady then return end
+      if not is_repeated then ctx.progress("making sure for " .. steady .. " s that the quorum is lost") end
+      may_count, is_repeated = false, true
       doubt = doubt or not views[node] and node .. " does not answer as a manager"
       if doubt and ctx.now() - start >= patience * 1000 then
         return ctx.fail("quorate does not force a new cluster, because it cannot determine the state of the quorum (" .. doubt .. ")")
@@ -152,7 +156,7 @@ end
 -- they have to report the loss for `election` seconds. A manager that runs, but refuses quorate, may be part of a majority. Then
 -- the quorum is not known.
 internal.observe_leadership = func {
-  summary = "observe_leadership(ctx, engines) → {views, leaders, held, why, watched}. `held` is nil if the state of the quorum cannot be determined. For probes",
+  summary = "observe_leadership(ctx, engines) → {views, leaders, held, why, watched, wiped}. `held` is nil if the state of the quorum cannot be determined. For probes",
   call = function(ctx, engines)
     local start, named_since, reached_since, lost_since, losses, unclear, said = ctx.now(), nil, nil, nil, 0, 0, nil
     local function since(t) return (ctx.now() - t) / 1000 end
@@ -190,7 +194,8 @@ internal.observe_leadership = func {
         named_since, reached_since, lost_since, losses = nil, nil, lost_since or ctx.now(), losses + 1
         local alive, members = lib.alive(engines)
         local was_watched = #alive < quorum(count(members)) and watched >= apart -- earlier probes count, too
-        if was_watched or losses >= 2 and since(lost_since) >= (#alive >= quorum(count(members)) and election or apart) then
+        r.wiped = losses == 1 and wiped.find(ctx, engines, views) or nil
+        if r.wiped or was_watched or losses >= 2 and since(lost_since) >= (#alive >= quorum(count(members)) and election or apart) then
           local refusing = map(leaderless.refusing_managers(engines, members),
                                function(name) return name .. " " .. lib.no_report(engines[name]) end)
           if #refusing > 0 then r.why = lib.sentences{ r.why, lib.sentences(refusing) } else r.held = false end

@@ -8,7 +8,7 @@ local predictions = {}
 local function start_tasks(s, lacking)
   for _, name in ipairs(lacking) do
     local service = s.services[name]
-    local blocked = service.completed or 0
+    local blocked = library "swarm/placement".lacks_node(s, service) and service.desired or service.completed or 0
     for _, p in ipairs(service.problems or list{}) do
       if p.kind ~= "node" and p.kind ~= "port" and health.is_fault(p) then blocked = blocked + p.tasks end
     end

@@ -47,10 +47,10 @@ rejoining.describe_cut_off = func {
 
 rejoining.is_down = func {
   public = true,
-  summary = "is_down(swarm, node_id) → whether node_state is \"down\" or \"gone\"",
+  summary = "is_down(swarm, node_id) → whether node_state is \"down\" or \"gone\", or the node has certainly lost its state",
   call = function(s, id)
     local state = swarm.node_state(s, id)
-    return state == "down" or state == "gone"
+    return state == "down" or state == "gone" or library "swarm/wiped".is_gone(s.nodes[id] or {})
   end,
 }
 

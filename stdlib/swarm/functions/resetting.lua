@@ -123,6 +123,18 @@ resetting.without_copy = func {
   end,
 }
 
+resetting.with_unsaved_tasks = func {
+  summary = "with_unsaved_tasks(swarm, names) → the machines that run services which the swarm lacks, and whose files quorate " ..
+    "cannot read",
+  call = function(s, names)
+    local services = seen(s, "services") or {}
+    return keys(filter(library "swarm/unused".strays(s), function(e, name)
+      return contains(names, name) and not swarm.can_copy_directory(s, name) and
+        any(e.tasks, function(_, service) return not services[service] end)
+    end))
+  end,
+}
+
 resetting.can_demote = func {
   summary = "can_demote(swarm, name) → whether that engine is a member of Raft, and the leader reaches a majority of the " ..
     "other members",

@@ -2,11 +2,26 @@
 
 local address, own_addresses = library "common/address", library "swarm/own_addresses"
 local control, forwarding, text = library "swarm/engine_control", library "swarm/forwarding", library "common/text"
+local unused = library "swarm/unused"
 local restoring = {}
 
 local function is_worker(e) return e.answers and e.node_id ~= nil and not e.control end
 
 local function empty_machines(s) return keys(filter(s.engines, function(_, name) return swarm.can_join(s, name) end)) end
+
+restoring.replaceable_swarm = func {
+  summary = "replaceable_swarm(swarm, backup) → { id, leader, nodes } if the swarm has no services, and is not known to be " ..
+    "the one of the backup; otherwise {}",
+  call = function(s, backup)
+    if not unused.is_unused(s) or s.cluster.id == backup.cluster_id or not all(s.managers, "answers") then return {} end
+    return { id = s.cluster.id, leader = swarm.leader_name(s), nodes = unused.members(s) }
+  end,
+}
+
+restoring.before_restore = func {
+  summary = "before_restore(swarm) → the swarm; if it has no services, as it is after its machines have left",
+  call = unused.without,
+}
 
 restoring.living_workers = func {
   summary = "living_workers(swarm) → sorted names of the workers that answer, with or without a record",
@@ -136,7 +151,7 @@ restoring.restore_needs = func {
   summary = "restore_needs(state, inputs, site, run) → { open, text }. open: the set of the IDs of the unmet needs of " ..
     "swarm/restore. text: all of them, with the missing attestations",
   call = function(state, inputs, site, run)
-    local s, node = state.swarm, site.nodes[inputs.node]
+    local s, node = unused.without(state.swarm), site.nodes[inputs.node]
     local case = { s = s, backup = state.backup, inputs = inputs, name = inputs.node, e = s.engines[inputs.node] or {},
                    node = node, new = swarm.address_after_restore(inputs.address, node), needs_shell = not run.rehearsal }
     local open, texts, lacks_machine = {}, list{}, false
@@ -145,8 +160,8 @@ restoring.restore_needs = func {
       open[need.id], texts[#texts + 1] = found and true, found
       lacks_machine = lacks_machine or found ~= nil and need.is_machine
     end
-    local old_managers = control.attests(state, { node = not lacks_machine and inputs.node or nil,
-                                                  old_address = case.new and inputs.address })
+    local old_managers = control.attests({ swarm = s }, { node = not lacks_machine and inputs.node or nil,
+                                                          old_address = case.new and inputs.address })
     local unattested = filter(keys(old_managers), function(name) return not contains(run.attested or {}, name) end)
     local words = map(unattested, function(name) return s.engines[name] and name or name .. ":untried" end)
     return { open = open, text = describe_needs(texts, words) }

@@ -1,6 +1,6 @@
 -- Functions about machines that have lost their node ID, and keep their role, labels and availability (see lib/places.lua).
 
-local places = library "swarm/places"
+local places, waiting_data = library "swarm/places", library "swarm/waiting_data"
 local returning = {}
 
 returning.has_place = func {
@@ -33,11 +33,34 @@ returning.unrestored_nodes = func {
       local item = { name = name, node_id = swarm.node_id(s, name) }
       if item.node_id ~= "" and not contains(except or {}, name) then
         item.labels, item.availability = places.find_missing(s.nodes[item.node_id], wanted)
+        item.labels = waiting_data.divide(s, name, s.nodes[item.node_id], item.labels)
         item.text = places.describe(item)
       end
       r[#r + 1] = item.text and item or nil
     end
     return r
+  end,
+}
+
+returning.waits_for_data = func {
+  summary = "waits_for_data(swarm, name) → whether quorate holds back a label or a service until this machine has its volumes",
+  call = function(s, name) return any(waiting_data.list_held(s), function(held) return held.name == name end) end,
+}
+
+returning.describe_waiting_data = func {
+  summary = "describe_waiting_data(swarm) → which labels and services wait for volumes, and what to do; or \"\"",
+  call = function(s)
+    return table.concat(map(waiting_data.list_held(s), function(x) return x.text .. ". " .. waiting_data.advise(x) end), "\n")
+  end,
+}
+
+returning.keeps_labels = func {
+  summary = "keeps_labels(swarm, record, except) → whether the new node of this item of old_records must wait for data before " ..
+    "it gets the labels",
+  call = function(s, record, except)
+    local old, new = s.nodes[record.node_id], s.nodes[swarm.node_id(s, record.name)]
+    if not old or not new or contains(except, record.name) then return false end
+    return next((select(2, waiting_data.divide(s, record.name, new, (places.find_missing(new, old)))))) ~= nil
   end,
 }
 
@@ -64,7 +87,7 @@ returning.needless_places = func {
     "are in the swarm, or not in the site, or have an item in this result of old_records",
   call = function(s, records)
     return keys(filter(places.all(s), function(_, name)
-      if swarm.awaits_manager_role(s, name) then return false end
+      if swarm.awaits_manager_role(s, name) or swarm.waits_for_data(s, name) then return false end
       return not s.engines[name] or swarm.node_id(s, name) ~= "" or any(records, function(x) return x.name == name end)
     end))
   end,

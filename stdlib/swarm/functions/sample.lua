@@ -28,7 +28,7 @@ local function describe_service(s, name, step)
   end
   local kind = (step or "") .. " " .. service.mode .. (service.local_volume and " volume" or "") ..
     (most > 1 and " crowded" or "") .. (step and most > 1 and swarm.is_spread_unevenly(s, name) and " uneven" or "") ..
-    (service.running == 0 and " idle" or "")
+    (service.running == 0 and " idle" or "") .. (placement.lacks_node(s, service, true) and " homeless" or "")
   if service.constraints then kind = kind .. (placement.needs_worker(service) and " workers" or " constraints") end
   if service.problems or service.update or service.running < service.desired then
     local causes = {}

@@ -32,19 +32,19 @@ services.has_all_tasks = func {
   end,
 }
 
--- The text never claims that a node runs no tasks. quorate can read tasks only while the swarm has a quorum, and the swarm can start more tasks before the node
--- leaves.
+-- The text never claims that a node runs no tasks. The swarm can start more tasks before the node leaves.
 services.task_loss = func {
   public = true,
   summary = "task_loss(swarm, name) → a sentence without a full stop, for the note of a step in which this node leaves the " ..
             "swarm. An example is \"This stops 2 tasks of web and 1 task of db\"",
   call = function(s, name)
     local id, tasks, with_volumes = (s.engines[name] or {}).node_id, list{}, list{}
+    local numbers = copy(seen(s.engines[name] or {}, "tasks") or {})
     for service, x in pairs(id and seen(s, "services") or {}) do
-      local n = (x.spread or {})[id]
-      if n then tasks[#tasks + 1] = n .. text.plural(n, " task of ", " tasks of ") .. service end
-      if n and x.local_volume then with_volumes[#with_volumes + 1] = service end
+      numbers[service] = (x.spread or {})[id] or numbers[service]
+      if numbers[service] and x.local_volume then with_volumes[#with_volumes + 1] = service end
     end
+    for service, n in pairs(numbers) do tasks[#tasks + 1] = n .. text.plural(n, " task of ", " tasks of ") .. service end
     local own = identity.node_id(s.engines[name] or {})
     local sentences = list{ "This stops " .. (#tasks > 0 and text.names(tasks) or "all tasks on the node") }
     if #with_volumes > 0 then sentences[2] = "The local volumes of " .. text.names(with_volumes) .. " stay on " .. name end
@@ -59,6 +59,13 @@ services.underreplicated_services = func {
   summary = "underreplicated_services(swarm) → the services that lack tasks or are in a crash loop, as sorted texts such as \"web 3/4\". " ..
     "Jobs and finished services are left out",
   call = function(s) return health.labels(s, health.survey(s).lacking) end,
+}
+
+services.tasks_may_start = func {
+  summary = "tasks_may_start(swarm) → whether a service lacks tasks, and the swarm has a node that may take them",
+  call = function(s)
+    return any(health.survey(s).lacking, function(name) return not placement.lacks_node(s, s.services[name]) end)
+  end,
 }
 
 services.faulty_services = func {

@@ -66,7 +66,8 @@ function lib.for_removal(s, with, record)
   local successor = e.node_id ~= with.node_id and s.nodes[e.node_id or ""]
   if successor then place.labels, place.availability = lib.find_missing(successor, place), "active" end
   place.is_due = with.place == "rejoin" and e.answers == true and not successor
-  return (place.is_due or lib.describe(place)) and place or nil
+  local has_services = not successor and #library "swarm/placement".list_bound(s, with.node_id) > 0
+  return (place.is_due or lib.describe(place) or has_services) and place or nil
 end
 
 -- A node whose join has not finished lacks the settings of the node before it.

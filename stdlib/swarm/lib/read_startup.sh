@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Arguments: [ROOT]
+# Arguments: [ROOT [validate]]
 # Prints facts about an engine that may not run, as lines KEY VALUE. A fact that cannot be read has no line.
 root=${1-}
 PATH=$PATH:/usr/sbin:/sbin
@@ -52,6 +52,32 @@ for file in $files $(property FragmentPath) $(property DropInPaths) $(property E
 done
 
 [ "$(id -u)" = 0 ] || exit 0
+
+# With --validate, dockerd only checks its settings (https://github.com/moby/moby/pull/42393). It needs the options of the unit,
+# because a setting must not be in both places. systemctl shows them without quotes and without the values of variables. So they
+# count only if they are valid by themselves, or if dockerd does not know one.
+validate() (
+	set -f
+	# shellcheck disable=SC2046 # a list of words
+	set -- $(property ExecStart | sed -n 's/.*argv\[\]=\([^;]*\);.*/\1/p' | sed 's/ \$[^ ]*//g')
+	program=${1-}
+	enter="nsenter --mount --root --target $(pidof -s dockerd)" # the unit can have its own mounts
+	$enter true || enter=
+	if [ "${program##*/}" != dockerd ] || ! $enter "$program" --help | grep -q -e --validate; then
+		echo "unvalidated $config"
+		return
+	fi
+	shift
+	[ -e "$config" ] || config=/dev/null
+	check() { $enter "$program" --validate "$@" 2>&1; }
+	error=$(check "$@" --config-file "$config") && return
+	if ! alone=$(check "$@" --config-file /dev/null) && [ "${alone#*unknown flag}" = "$alone" ]; then
+		error=$(check --config-file "$config") && return
+	fi
+	echo "invalid $(printf '%s\n' "$error" | grep -v 'level=warning' | head -n 1 | cut -c 1-500)"
+)
+if [ "${2-}" = validate ]; then validate 2>/dev/null; fi
+
 : "${root:=$(option '--data-root|--graph|-g')}"
 : "${root:=$(setting 'data-root|graph')}"
 if [ -n "$(property ExecStart)" ]; then : "${root:=/var/lib/docker}"; fi

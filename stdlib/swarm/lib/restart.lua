@@ -1,12 +1,31 @@
 -- Restart an engine within one step, to change its files while it is stopped. The timer of swarm/engine_control starts the
 -- engine if quorate crashes in between.
 
-local control, swarm = library "swarm/engine_control", library "swarm"
+local control, startup, swarm_lib = library "swarm/engine_control", library "swarm/startup", library "swarm"
 local lib = {}
 
--- Waits until the engine of a node answers. Without a quorum, a manager needs about 22 s (seen on Docker Engine 20.10.24).
-local function await_answer(ctx, node, seconds)
-  return swarm.poll(ctx, seconds, 1, function() return swarm.info(ctx, node, 30).ok end)
+-- In seconds, for an engine that runs, and for one that has no process. Without a quorum, a manager answers after about 22 s
+-- (seen on Docker Engine 20.10.24).
+local patience, crash_time = 120, 15
+
+-- Waits until an engine answers after its start, or has died. → the engine, as from swarm.ask_engine
+function lib.await_engine(ctx, node)
+  local e, last_alive = nil, ctx.now()
+  swarm_lib.poll(ctx, patience, 1, function()
+    e = swarm.ask_engine(ctx, node)
+    if e.answers then return true end
+    local has_shell = ctx.nodes[node].shell == "ssh"
+    if not has_shell or (startup.read(ctx, node, e) or {}).has_process ~= false then last_alive = ctx.now() end
+    return ctx.now() - last_alive > crash_time * 1000
+  end)
+  return e
+end
+
+-- Why an engine does not answer after its start. `start`: the result of control.run.
+function lib.describe_failure(ctx, node, start)
+  local fatal = ctx.nodes[node].shell and (startup.read(ctx, node, {}) or {}).fatal
+  local reason = fatal or not start.ok and start.message
+  return "its engine does not answer after " .. start.command .. (reason and ": " .. reason or "")
 end
 
 -- Stops an engine, calls `change`, and starts the engine again, also after a failure. `with`: node, root, stop_command,
@@ -15,6 +34,8 @@ function lib.around(ctx, with, change)
   local node = with.node
   local pids, why = control.processes(ctx, node, with.root)
   if not pids then return "quorate could not find the process of its engine: " .. why end
+  local refusal = #pids > 0 and startup.check_settings(ctx, node, with.root)
+  if refusal then return "quorate has not stopped its engine. " .. refusal end
   local timer, timer_why = control.set_timer(ctx, node, with.root, with.start_command)
   if not timer then
     return "quorate could not set the timer that starts the engine if quorate ends unexpectedly: " .. tostring(timer_why)
@@ -34,10 +55,8 @@ function lib.around(ctx, with, change)
       problem = "quorate could not change the files of its engine: " .. tostring(changed.message)
     end
     local start = state ~= "runs" and control.run(ctx, node, with.start_command)
-    is_up = not start or start.ok and await_answer(ctx, node, 120)
-    if not is_up then
-      problem = problem or "its engine does not answer after " .. start.command .. (start.ok and "" or ": " .. start.message)
-    end
+    is_up = not start or start.ok and lib.await_engine(ctx, node).answers
+    if not is_up then problem = problem or lib.describe_failure(ctx, node, start) end
   end)
   if is_up then control.remove_timer(ctx, timer) end
   return problem

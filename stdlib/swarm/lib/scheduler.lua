@@ -97,13 +97,32 @@ local function volumes_text(volumes)
   return text.names(map(volumes, function(name) return (string.find(name, "^/") and "the path " or "the volume ") .. name end), 3)
 end
 
+-- A label that is set for one service also starts the others that need it. → one of them that has local volumes, or nil
+local function find_stateful(view, source)
+  local function key(own) return (string.gsub(own, "%s", "")) end
+  if not view.stateful then
+    view.stateful = {}
+    for _, service in pairs(filter(view.services, function(service) return #lib.local_volumes(service) > 0 end)) do
+      local has_name = any(lib.local_volumes(service), function(name) return not string.find(name, "^/") end)
+      for _, own in ipairs((template_of(service).Placement or {}).Constraints or {}) do
+        view.stateful[key(own)] = has_name and service or view.stateful[key(own)]
+      end
+    end
+  end
+  return view.stateful[key(source)]
+end
+
 -- Without its constraint, a service with local volumes would start on any node, with empty volumes. So the advice only moves the
 -- constraint or the label to the node that has the data. `successor`: the new record of the machine, if it is known.
 local function constraint_advice(view, service, c, nodes, successor)
-  local volumes, name = lib.local_volumes(service), service.Spec.Name
   local label = c.operator == "==" and string.match(c.name, "^node%.labels%.(.+)$")
+  if label and not view.find_volumes(service) then service = find_stateful(view, c.source) or service end
+  local volumes, name = lib.local_volumes(service), service.Spec.Name
   local holder = #volumes > 0 and "Find the node that has " .. volumes_text(volumes) .. ". "
-  if successor then
+  local found = holder and view.find_volumes(service)
+  if found then
+    holder, successor = found.text .. ". ", view.node[found.node_id or ""] or not found.is_anywhere and successor or nil
+  elseif successor then
     holder = successor.name .. " has joined again, and has the node ID " .. successor.ID .. " now. " ..
       (#volumes > 0 and "Check that it still has " .. volumes_text(volumes) .. ". " or "")
   end
@@ -326,6 +345,14 @@ function lib.can_move(view, service, spread)
     return not spread[n.ID] and
       (n.Spec.Availability ~= "drain" or any(view.tasks[service.ID], function(t) return t.NodeID == n.ID end))
   end)
+end
+
+-- The IDs of the active nodes that the constraints and platforms of a service may allow, whatever their state is.
+function lib.list_homes(view, service)
+  local is_active = { text = "is active", fits = advice.is_active }
+  local selection = narrow(select_nodes(view, placement_conditions(view, service)), is_active)
+  selection.ids = selection.ids or map(selection.nodes, "ID")
+  return selection.ids
 end
 
 -- The number of ready, active nodes that have no task of a service, and cannot take one. `spread`: its running tasks, by node ID.

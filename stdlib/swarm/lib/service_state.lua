@@ -1,7 +1,7 @@
 -- Builds state.swarm.services from the answers of a manager, for the probe swarm.cluster.
 
 local swarm_lib, tasks_of = library "swarm", library "swarm/tasks"
-local scheduler, subnets = library "swarm/scheduler", library "swarm/subnets"
+local scheduler, subnets, volumes = library "swarm/scheduler", library "swarm/subnets", library "swarm/volumes"
 local lib = {}
 
 local apart = 3 -- seconds between two attempts to list the services
@@ -127,13 +127,16 @@ function lib.read(ctx, manager, engines, nodes, raw_nodes)
     ctx.sleep(apart)
   end
   local more = node_access(ctx, manager, engines, nodes)
+  local read_stores = volumes.new_reader(ctx, engines)
+  function more.find_volumes(service) return volumes.locate(service, engines, nodes, read_stores) end
   more.now = ctx.now() + (seen(engines[manager], "clock_offset_ms") or 0)
   local view, services = tasks_of.view(got.services.body, got.tasks.body, raw_nodes, map(nodes, swarm_lib.label), more), {}
   for _, service in ipairs(sorted(got.services.body, function(s) return s.Spec.Name end)) do
     services[service.Spec.Name] = describe(view, service)
     add_last_service(nodes, service.Spec.Name, view.tasks[service.ID])
   end
-  library "swarm/volumes".read(ctx, view, engines, nodes, services)
+  volumes.read(view, engines, services, read_stores)
+  volumes.read_waiting(view, engines, nodes, services, read_stores)
   return services, { services = got.services.body, tasks = got.tasks.body }
 end
 

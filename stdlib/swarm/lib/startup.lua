@@ -23,6 +23,11 @@ function lib.read_node_id(pem)
   return string.match(decode_certificate(pem), ".*\x55\x04\x03.\x19(" .. string.rep("%w", 25) .. ")")
 end
 
+-- Its organization is the ID of the swarm.
+function lib.read_cluster_id(pem)
+  return string.match(decode_certificate(pem), ".*\x55\x04\x0a.\x19(" .. string.rep("%w", 25) .. ")")
+end
+
 -- The managers in the text of state.json: { [node ID] = address }
 function lib.parse_peers(peers)
   local members = {}
@@ -58,9 +63,19 @@ local function find_damaged(facts, e)
   return r
 end
 
--- → the value for `startup` of this engine (see probes/cluster.lua); or nil and the reason
-function lib.read(ctx, node, e)
-  local got = ctx.exec{ argv = list{ "sh", "-c", script, "quorate", e.root_dir or "" }, on = node, timeout = 20, reads = true }
+-- Docker Engine 20.10.24 has no --validate, so quorate checks at least the syntax.
+local function find_invalid(ctx, node, facts)
+  if facts.invalid then return text.without_credentials(facts.invalid) end
+  local config = facts.unvalidated and ctx.read(node, facts.unvalidated, 65536)
+  local is_valid = not config or not string.find(config, "%S") or library "common/json_syntax".begins_with_value(config)
+  return not is_valid and facts.unvalidated .. " is not valid JSON" or nil
+end
+
+-- → the value for `startup` of this engine (see probes/cluster.lua); or nil and the reason. With `validates`, it can also have
+-- `invalid_settings`.
+function lib.read(ctx, node, e, validates)
+  local argv = list{ "sh", "-c", script, "quorate", e.root_dir or "", validates and "validate" or nil }
+  local got = ctx.exec{ argv = argv, on = node, timeout = 20, reads = true }
   if not got.ok then return nil, tostring(got.message) end
   local facts = {}
   for key, value in string.gmatch(got.stdout, "([%l_]+) ([^\n]*)") do facts[key] = value end
@@ -71,19 +86,25 @@ function lib.read(ctx, node, e)
   return { fatal = fatal, has_process = facts.process ~= nil, is_masked = facts.unit == "masked", root = facts.root,
            live_restore = facts.live_restore, role = role, has_old_role = has_old_role, has_raft_panic = facts.raft_panic ~= nil,
            has_raft_log = facts.raft_log ~= nil, nftables = facts.nftables, changed = facts.changed,
+           invalid_settings = find_invalid(ctx, node, facts),
            node_id = lib.read_node_id(facts.certificate), is_locked = facts.locked ~= nil,
            members = lib.parse_peers(facts.peers), damaged = find_damaged(facts, e), free_mib = free and free // 1024 }
 end
 
-local function keep_settings(e, u) e.live_restore, e.nftables = u.live_restore, u.nftables end
+local function keep_settings(e, u)
+  e.live_restore, e.nftables, e.invalid_settings = u.live_restore, u.nftables, u.invalid_settings
+end
 
--- Finds the settings with which a running engine would fail at its next start. The script is slower than one read, but it knows
--- whether the engine uses this file.
+local accepted = {} -- by name: the last daemon.json without a problem
+
+-- Finds the settings with which a running engine would fail at its next start. The script is slow, so a probe runs it only
+-- for a file that it has not accepted yet. Each stop of an engine runs it again.
 local function read_settings(ctx, node, e)
-  local config = ctx.read(node, "/etc/docker/daemon.json", 65536) or ""
-  if string.find(config, '"live%-restore"%s*:%s*true') or string.find(config, '"firewall%-backend"%s*:%s*"nftables"') then
-    keep_settings(e, lib.read(ctx, node, e) or {})
-  end
+  local config = ctx.read(node, "/etc/docker/daemon.json", 65536)
+  local u = config and config ~= accepted[node] and lib.read(ctx, node, e, true)
+  if not u then return end
+  keep_settings(e, u)
+  accepted[node] = not lib.restart_problem(node, e) and config or nil
 end
 
 -- A locked engine opens tasks.db only at its unlock, so it does not report the damage (seen on Docker Engine 20.10.24).
@@ -159,6 +180,7 @@ end
 -- What to do about the settings that keep an engine from starting in a swarm, or nil (IsSwarmCompatible in
 -- https://github.com/moby/moby/blob/docker-v29.7.2/daemon/config/config_linux.go). `facts`: an engine, or its `startup`.
 local function advise_on_settings(name, facts)
+  if facts.invalid_settings then return "Correct its settings on " .. name .. " (" .. facts.invalid_settings .. ")" end
   local r = list{}
   r[#r + 1] = facts.live_restore and "live-restore from " .. facts.live_restore
   r[#r + 1] = facts.nftables and "firewall-backend (nftables) from " .. facts.nftables
@@ -173,10 +195,24 @@ function lib.restart_problem(name, e)
   return "The engine of " .. name .. " would fail at its next start", advice
 end
 
--- The same as one text. `e`: by default the engine in the last probe, for the `preview` of an action.
+-- The same as one text.
 function lib.stop_refusal(name, e)
-  local problem, remedy = lib.restart_problem(name, e or library "swarm/last_probe".engine(name))
+  local problem, remedy = lib.restart_problem(name, e)
   return problem and problem .. ". " .. remedy
+end
+
+-- The same for the present files of a machine, just before its engine stops.
+function lib.check_settings(ctx, name, root)
+  local u, why = lib.read(ctx, name, { root_dir = root }, true)
+  if not u then return "quorate could not check the settings of " .. name .. " (" .. why .. ")" end
+  u.answers = true
+  return lib.stop_refusal(name, u)
+end
+
+-- The same for the `preview` of an action.
+function lib.preview_settings(ctx, name)
+  local e = library "swarm/last_probe".engine(name)
+  return e and e.swarm_dir ~= "unknown" and lib.check_settings(ctx, name, e.root_dir) or nil
 end
 
 -- What a person must do before the engine can start, or nil.

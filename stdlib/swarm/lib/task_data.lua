@@ -10,17 +10,62 @@ local function is_anonymous(mount)
   return mount.Type == "volume" and #(mount.Name or "") == 64 and not string.find(mount.Name, "%X")
 end
 
--- The running tasks of a node, as a list of { service, created, volumes, has_named_volume }; nil if its engine does not list
--- them. `created` is in ms. `volumes` describes the anonymous volumes.
-function lib.read(ctx, node)
-  local got = last_probe.engine(node) and ctx.docker(node):get("/containers/json", { timeout = 10 })
-  if not got or not got.ok then return nil end
+local function list_tasks(ctx, node)
+  local got = ctx.docker(node):get("/containers/json", { timeout = 10 })
+  if not got.ok then return nil end
   return map(filter(got.body, function(c) return (c.Labels or {})[service_label] ~= nil end), function(c)
     local service = c.Labels[service_label]
     local volumes = map(filter(c.Mounts or list{}, is_anonymous), function(m) return m.Destination .. " of " .. service end)
     local is_named = any(c.Mounts or {}, function(m) return m.Driver == "local" and m.RW and not is_anonymous(m) end)
-    return { service = service, created = (c.Created or 0) * 1000, volumes = volumes, has_named_volume = is_named }
+    return { service = service, created = (c.Created or 0) * 1000, volumes = volumes, has_named_volume = is_named,
+             container = c.Id, id = c.Labels["com.docker.swarm.task.id"], service_id = c.Labels["com.docker.swarm.service.id"] }
   end)
+end
+
+-- The running tasks of a node, as a list of { id, container, service, service_id, created, volumes, has_named_volume }; nil if
+-- its engine does not list them. `created` is in ms. `volumes` describes the anonymous volumes.
+function lib.read(ctx, node) return last_probe.engine(node) and list_tasks(ctx, node) end
+
+-- The same for each engine that is in a swarm, by name; false if it does not list them.
+function lib.read_members(ctx)
+  local members = filter((last_probe.get() or {}).engines or {}, function(e) return e.answers and e.local_state ~= "inactive" end)
+  return ctx.all(map(members, function(_, name) return function() return list_tasks(ctx, name) or false end end))
+end
+
+local function count_by_service(tasks)
+  local r = {}
+  for _, task in ipairs(tasks) do r[task.service] = (r[task.service] or 0) + 1 end
+  return r
+end
+
+function lib.service_names(tasks) return keys(count_by_service(tasks)) end
+
+-- For the probe: sets `tasks` in the engines about which no leader reports. Without a leader, only the managers are asked,
+-- because the workers can be many, and a recovery does not stop their tasks.
+function lib.read_all(ctx, s)
+  local has_quorum = swarm.has_quorum(s)
+  local unreported = filter(s.engines, function(e)
+    if not e.answers or e.local_state == "inactive" then return false end
+    if not has_quorum then return e.control end
+    return (s.nodes[e.node_id or ""] or {}).state ~= "ready"
+  end)
+  ctx.all(map(unreported, function(e, name)
+    return function()
+      local tasks = list_tasks(ctx, name)
+      if not tasks then e.tasks = unobserved(name .. " does not list its containers") end
+      if not tasks or #tasks == 0 then return end
+      e.tasks = count_by_service(tasks)
+      if has_quorum and e.swarm_dir == "present" and not s.nodes[e.node_id or ""] then
+        local certificate = ctx.read(name, e.root_dir .. "/swarm/certificates/swarm-node.crt", 65536)
+        e.tasks_of = library "swarm/startup".read_cluster_id(certificate)
+      end
+    end
+  end))
+end
+
+-- The tasks whose services are not in this value of state.swarm.services.
+function lib.find_unknown(tasks, services)
+  return filter(tasks, function(task) return (services[task.service] or {}).id ~= task.service_id end)
 end
 
 -- A sentence about the anonymous volumes that end with these tasks, or nil.
@@ -34,7 +79,16 @@ function lib.describe_volumes(tasks)
     ": new tasks start empty, and Docker can delete the old data. To save it, first use docker cp."
 end
 
--- The same for all tasks of these services. It asks only the engines on which the manager has seen such a task.
+-- The text of a preview for a step that stops the engine of a node.
+function lib.describe_stop(ctx, node)
+  local tasks, r = lib.read(ctx, node) or list{}, list{}
+  r[#r + 1] = tasks[1] and "This stops tasks of " .. text.few_names(lib.service_names(tasks)) .. "."
+  r[#r + 1] = lib.describe_volumes(tasks)
+  r[#r + 1] = library "swarm/standalone".describe_not_returning(ctx, node)
+  return text.preview(r)
+end
+
+-- lib.describe_volumes for all tasks of these services. It asks only the engines on which the manager has seen such a task.
 function lib.describe_volumes_of_services(ctx, names)
   local s, questions, tasks = last_probe.get() or {}, {}, list{}
   for _, name in ipairs(names) do
@@ -65,16 +119,18 @@ function lib.describe_unbound(ctx, nodes)
     "start on another node with an empty volume. Their data stays, and the end of the run names them."
 end
 
--- Sentences about the tasks that a backup from the time `made` does not know. Its objects are encrypted, so only the age of a
--- task shows this.
-function lib.describe_newer(ctx, made)
-  local members = filter((last_probe.get() or {}).engines or {}, function(e) return e.answers and e.local_state ~= "inactive" end)
-  local answers = ctx.all(map(members, function(_, name) return function() return lib.read(ctx, name) or false end end))
+-- Whether a backup from the time `made` may not know a task. Its objects are encrypted, so only the age of the task shows this.
+function lib.is_newer(node, task, made)
+  return task.created + 1000 > made + (seen(last_probe.engine(node), "clock_offset_ms") or 0) -- Created has whole seconds
+end
+
+-- Sentences about such tasks. `answers`: from lib.read_members.
+function lib.describe_newer(answers, made)
   local newer, is_new, silent, r = list{}, {}, list{}, list{}
   for name, tasks in pairs(answers) do
     if not tasks then silent[#silent + 1] = name end
     for _, task in ipairs(tasks or {}) do
-      local is_newer = task.created + 1000 > made + (seen(members[name], "clock_offset_ms") or 0) -- Created has whole seconds
+      local is_newer = lib.is_newer(name, task, made)
       is_new[task.service] = is_newer and is_new[task.service] ~= false
       if is_newer then newer[#newer + 1] = task end
     end

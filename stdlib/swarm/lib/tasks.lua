@@ -31,12 +31,13 @@ local loop_length = 3 -- a swarm keeps four old tasks for each slot by default (
 --   list_networks(node ID)  the answer to GET /networks on this node (default: a manager), or nil
 --   ask(node ID, path)      the answer to another GET request on this node, or nil
 --   engine_runs(node ID)    true if the engine of this node is known to run
+--   find_volumes(service)   the result of volumes.locate, or nil
 function lib.view(services, tasks, nodes, names, more)
   more = more or {}
   local function unknown() return nil end
   local view = { services = {}, tasks = {}, nodes = list{}, node = {}, by_host = {}, names = names, is_live = is_live,
                  is_wanted = is_wanted, now = more.now, list_networks = more.list_networks or unknown, ask = more.ask or unknown,
-                 engine_runs = more.engine_runs or unknown }
+                 engine_runs = more.engine_runs or unknown, find_volumes = more.find_volumes or unknown }
   for _, s in ipairs(services) do view.services[s.ID], view.tasks[s.ID] = s, list{} end
   for i, raw in ipairs(sorted(nodes, function(raw) return names[raw.ID] or raw.ID end)) do
     local about, spec = raw.Description or {}, raw.Spec or {}

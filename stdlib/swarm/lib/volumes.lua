@@ -25,16 +25,69 @@ local function list_names(service)
   return r
 end
 
--- → { [node ID] = { [name] = volume } } for the nodes whose engines list their volumes
-local function read_stores(ctx, engines, nodes)
-  local asked = filter(nodes, function(n, id) return (engines[n.name or ""] or {}).node_id == id end)
-  return filter(ctx.all(map(asked, function(n)
-    return function()
-      local got, r = ctx.docker(n.name):get("/volumes", { timeout = 5 }), {}
-      for _, volume in ipairs(got.ok and got.body.Volumes or {}) do r[volume.Name] = volume end
-      return got.ok and r
-    end
-  end)), function(store) return store end)
+-- Returns a function that lists the volumes of the engines that answer: { [name of the engine] = { [name] = volume } or false }.
+-- It asks them only once.
+function lib.new_reader(ctx, engines)
+  local stores
+  return function()
+    stores = stores or ctx.all(map(filter(engines, "answers"), function(_, name)
+      return function()
+        local got, r = ctx.docker(name):get("/volumes", { timeout = 5 }), {}
+        for _, volume in ipairs(got.ok and got.body.Volumes or {}) do r[volume.Name] = volume end
+        return got.ok and r
+      end
+    end))
+    return stores
+  end
+end
+
+-- A name can have templates, such as {{.Task.Slot}}.
+local function has_volume(store, name)
+  if not string.find(name, "{{", 1, true) then return store[name] ~= nil end
+  local pattern = "^" .. string.gsub(string.gsub(name, "[^%w{}]", "%%%0"), "{{.-}}", ".*") .. "$"
+  return any(store, function(_, own) return string.find(own, pattern) ~= nil end)
+end
+
+-- Where the data of a service is: { text, is_anywhere, node_id }, with `node_id` if exactly one machine has it. The result is
+-- nil if the service has no named volume. `read_stores`: from lib.new_reader.
+function lib.locate(service, engines, nodes, read_stores)
+  local names = list_names(service)
+  if #names == 0 then return nil end
+  local stores, what, unasked = read_stores(), "the " .. lib.name{ names = names }, {}
+  local holders = keys(filter(stores, function(store)
+    return store and all(names, function(name) return has_volume(store, name) end)
+  end))
+  for name in pairs(engines) do unasked[name] = not stores[name] or nil end
+  for id, n in pairs(filter(nodes, function(n) return not n.name end)) do unasked[n.host or id] = true end
+  local doubt = next(unasked) and " (quorate could not ask " .. text.few_names(keys(unasked)) .. ")" or ""
+  if #holders == 0 then return { text = "No engine lists " .. what .. doubt .. ". First restore the data on a node" } end
+  if #holders > 1 then
+    return { text = text.few_names(holders) .. " each have " .. what .. ". Choose the node with the right data", is_anywhere = true }
+  end
+  return { text = holders[1] .. " has " .. what .. doubt, is_anywhere = true, node_id = doubt == "" and engines[holders[1]].node_id }
+end
+
+local most_homes = 16 -- a service for which more nodes fit does not depend on one machine
+
+-- Sets `homes` in the services that run nowhere. Sets `volumes` in them and in those that are bound to a node ID, and lists
+-- which of these volumes each engine has. The leader counts the tasks of a wiped machine until it notices its loss.
+function lib.read_waiting(view, engines, nodes, services, read_stores)
+  local wanted = {}
+  for _, entry in pairs(services) do
+    local service = view.services[entry.id]
+    local must_run = entry.mode == "global" or entry.desired > (entry.completed or 0)
+    local homes = must_run and all(entry.spread, function(_, id) return nodes[id].ghost end) and scheduler.list_homes(view, service)
+    entry.homes = homes and #homes <= most_homes and copy(homes) or nil
+    local is_bound = any(entry.constraints or {}, function(source) return string.find(string.lower(source), "^%s*node%.id") end)
+    local names = (entry.homes or is_bound) and list_names(service) or list{}
+    entry.volumes = names[1] and names
+    for _, name in ipairs(names) do wanted[name] = true end
+  end
+  for name, store in pairs(next(wanted) and read_stores() or {}) do
+    local e = engines[name]
+    local present = store and filter(keys(wanted), function(volume) return has_volume(store, volume) end)
+    e.volumes = present and concat(seen(e, "volumes") or list{}, present) or unobserved(name .. " does not list its volumes")
+  end
 end
 
 -- The removal of a node's record overwrites the status of its tasks (orphanNodeTasks in
@@ -115,7 +168,7 @@ local function examine(view, service, spread, stores, users)
 end
 
 -- Sets `movable_volumes` in the entries of state.swarm.services.
-function lib.read(ctx, view, engines, nodes, services)
+function lib.read(view, engines, services, read_stores)
   local movable, users = list{}, {}
   for _, entry in pairs(filter(services, "local_volume")) do
     local service = view.services[entry.id]
@@ -129,7 +182,8 @@ function lib.read(ctx, view, engines, nodes, services)
       movable[#movable + 1] = entry
     end
   end
-  local stores = #movable > 0 and read_stores(ctx, engines, nodes)
+  local stores = {} -- by node ID
+  for name, store in pairs(#movable > 0 and read_stores() or {}) do stores[engines[name].node_id or ""] = store or nil end
   for _, entry in ipairs(movable) do
     entry.movable_volumes = examine(view, view.services[entry.id], entry.spread, stores, users)
   end

@@ -123,6 +123,8 @@ local function read_nodes(names, engines, raw)
     nodes[n.ID] = { name = name_of(names, engines, n.ID, addresses), host = host, role = spec.Role, in_raft = m ~= nil,
                     state = status.State or "unknown", availability = spec.Availability or "active", labels = copy(spec.Labels or {}),
                     addr = addresses[n.ID], message = status.Message ~= "" and status.Message or nil }
+    local has_moved = status.State == "ready" and not names.ids[n.ID] and not address.same_host(status.Addr, addresses[n.ID])
+    nodes[n.ID].seen_at = has_moved and address.host(status.Addr) or nil
     if not nodes[n.ID].name then nodes[n.ID].version = n.Description and n.Description.Engine and
       n.Description.Engine.EngineVersion end
   end
@@ -281,7 +283,8 @@ local function run(ctx)
     s.cluster.autolock = read_autolock(s) -- without a quorum, the API does not report autolock (seen on Docker Engine 20.10.24)
   end
   lib.recount(s, found.why or main and votes(main))
-  s.leader, s.quorum.held, s.quorum.watched = leader, found.held, found.watched
+  s.leader, s.quorum.held, s.quorum.watched, s.quorum.wiped = leader, found.held, found.watched, found.wiped
+  library "swarm/wiped".mark(s)
   if main then
     local elections = library "swarm/elections"
     s.quorum.elections, s.quorum.unknown_for = elections.count(ctx, engines, main), elections.unknown_for(ctx, engines, main)
@@ -295,6 +298,8 @@ local function run(ctx)
   library "swarm/survivor_logs".read_all(ctx, s)
   library "swarm/leftovers".read_all(ctx, s)
   library "swarm/reach".read_all(ctx, s)
+  library "swarm/task_data".read_all(ctx, s)
+  if main then library "swarm/standalone".read_all(ctx, s, main.named_by[1]) end
   library "swarm/last_probe".set(s)
   return s
 end
@@ -320,6 +325,8 @@ local one_swarm = {
     needed = number("smallest number of members that is a majority"),
     answering = number("number of members that the leader reaches; without a leader, number of members that answer"),
     watched = evidence(number("for how many seconds this process has seen the loss of the quorum; absent in the first probe")),
+    wiped = evidence{ type = "list", of = text("node ID"),
+                      description = "the managers that have lost their state; only set if no election can succeed" },
     elections = evidence(number("number of elections in the last two minutes; absent if the records of the nodes show none")),
     unknown_for = evidence(number("for how many seconds the leader has not known the state of some nodes")),
     why = evidence(text("the reason for the value of `held`, in one line")) } },
@@ -339,6 +346,8 @@ local one_swarm = {
     version = evidence(text("engine version, if the node is not in the site")),
     last_services = evidence{ type = "list", of = text("service"), description = "services whose tasks ran on the node before it went down" },
     ghost = moving(flag("the machine of this record has another node ID now, or is in no swarm")),
+    is_wiped = evidence(flag("the manager had certainly lost its state when this process forced the cluster")),
+    seen_at = evidence(text("the other address from which a silent node is connected to the leader")),
     why = evidence(text("why the record is a ghost")) },
     "the records, by ID; empty without a quorum"),
   places = places.schema,
@@ -348,7 +357,10 @@ local one_swarm = {
     completed = moving(number("number of tasks that have finished their work; absent if there are none")),
     completions = moving(number("number of tasks that a job must complete")),
     local_volume = flag("the tasks keep data on their node"), constrained = flag("the service has placement constraints or preferences"),
-    constraints = { type = "list", of = text("constraint"), description = "the placement constraints; absent if there are none" },
+    constraints = moving{ type = "list", of = text("constraint"), description = "the placement constraints, if there are any" },
+    homes = evidence{ type = "list", of = text("node ID"), description = "if it runs nowhere: the few active nodes that fit" },
+    volumes = evidence{ type = "list", of = text("name"),
+                        description = "its local volumes; only set with `homes`, or if it is bound to a node ID" },
     overlay = flag("the tasks use a network of the swarm, or the routing mesh"),
     unsuitable_nodes = moving(number("number of ready, active nodes that cannot take a task; only set if a node has several " ..
                                      "tasks")),
@@ -451,12 +463,19 @@ return probe {
         damaged = { type = "list", of = text("file"), description = "damaged files that can be rebuilt" } } },
       live_restore = evidence(text("the file that switches live-restore on at the next start of a running engine")),
       nftables = evidence(text("the same for the firewall backend nftables")),
+      invalid_settings = evidence(text("why the engine would refuse its settings at its next start")),
+      volumes = evidence{ type = "list", of = text("name"), description = "those of the services' `volumes` that it has" },
+      tasks = evidence{ type = "map", of = number("running tasks"), description = "by service, if no leader reports them" },
+      tasks_of = evidence(text("ID of the swarm of these tasks, if the node has no record")),
+      saved_tasks = evidence{ type = "list", of = text("path"), description = "the folders in which quorate has saved tasks" },
+      failed_containers = library "swarm/standalone".schema,
       has_old_error = evidence(flag("the manager works, but still reports the state error. `local_state` is then active")),
       trouble = library "swarm/trouble".schema, firewall = library "swarm/firewall".schema,
       joined_through = evidence(text("address of the manager through which the engine joined the swarm")),
       addresses = evidence{ type = "map", of = text("address"), description = "listen_addr and data_path_addr of the engine, if quorate can read its files" },
       leader = text("ID of the leader that the engine names"),
       members = { type = "map", of = text("address"), description = "the managers that the engine knows, by ID" } }, "by name in the site"),
+    dissolved = evidence(text("ID of the leader whose swarm without services a step has ended. Only in predictions")),
     address_problem = evidence(text("why the addresses of the last node that has joined do not work. Only in predictions")),
     gone = evidence(map_of({
       name = text("name in the site"), host = text("host name"), shared_host = flag("other machines have this host name, too"), addr = text("address and port"),

@@ -1,13 +1,12 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # ../recovery shares the variables
-# Two of three managers are replaced by empty machines.
-
-fixed_wait=30000 # `steady` in stdlib/swarm/functions/leadership.lua
+# Two of three managers of an established swarm are replaced by empty machines. The swarm also has a worker.
 
 ask_engine() { curl -sf --max-time 0.5 --unix-socket "$QUORATE_LAB/node1/docker.sock" "http://engine$1" "${@:2}"; }
 
 set_up() {
-    "$lab" up 3 --ssh
-    "$lab" service web 2
+    "$lab" up 4 --workers 1 --ssh
+    "$lab" service web 4
+    sleep 60 # `least_uptime` in stdlib/swarm/lib/wiped.lua
     cp "$("$lab" site)" "$QUORATE_LAB/ssh_config" .
 }
 
@@ -21,6 +20,14 @@ cause_loss() {
 }
 
 write_once() { ask_engine /configs/create --json "{\"Name\": \"write-${EPOCHREALTIME/./}\", \"Data\": \"MQ==\"}"; }
+
+# It asks the engines, because the manager also counts the tasks of the lost machines.
+is_serving() {
+    local node
+    for node in 1 2 3 4; do
+        curl -sf --max-time 0.5 --unix-socket "$QUORATE_LAB/node$node/docker.sock" http://engine/containers/json
+    done | grep -o '"com.docker.swarm.task.name":"web\.[0-9]*' | sort -u | wc -l | grep -qx 4
+}
 
 # https://docs.docker.com/engine/swarm/admin_guide/#recover-from-losing-the-quorum
 with_manual() {

@@ -64,6 +64,7 @@ is_manager() { [[ $(raft_state "$1") = "active true" ]]; }
 	docker_on node1 node update --availability pause node1
 	docker_on node1 service create -d --quiet --no-resolve-image --name unbound --mount source=unbound,target=/data lab/sleep
 	until_ 60 same node2 containers unbound
+	"$lab" service pinned 1 --constraint "node.id==$(swarm_of node2 .NodeID)" --mount source=pinned,target=/data
 	docker_on node1 node update --availability active node1
 	new_site
 	add_machine node1 node1
@@ -86,6 +87,8 @@ is_manager() { [[ $(raft_state "$1") = "active true" ]]; }
 	same "node2 worker active db node3 manager active edge" places
 	shop_works node2 node3
 	same node2 containers unbound
+	names killed 'pinned is bound'
+	same node2 containers pinned
 	has_forgotten "$net.1" node2 node3
 
 	for node in node3 node2; do

@@ -1,0 +1,148 @@
+-- Saves the tasks that no manager knows, before a step stops them. They have the only copy of their definitions, configs and
+-- secrets. The folder has a file for swarm/recreate-objects. `tasks`: results of task_data.read for one node.
+
+local last_probe, script, text = library "swarm/last_probe", library "swarm/save_tasks.sh", library "common/text"
+local placement, task_data, task_store = library "swarm/placement", library "swarm/task_data", library "swarm/task_store"
+local lib = {}
+
+local prefix = "/swarm.quorate-tasks-"
+
+function lib.can_save(node) return (last_probe.engine(node) or {}).swarm_dir == "present" end
+
+-- The sentence for a plan, or nil if there are no tasks.
+function lib.describe(node, tasks)
+  if #tasks == 0 then return nil end
+  local names = text.names(task_data.service_names(tasks), 20)
+  if not lib.can_save(node) then
+    return "Without a root shell on " .. node .. ", this LOSES the definitions and secrets of " .. names .. "."
+  end
+  return "First saves " .. names .. ", with secrets and configs, in " .. last_probe.engine(node).root_dir .. prefix .. "* on " ..
+    node .. "."
+end
+
+-- The nodes of the running tasks of each service in the site: { [service ID] = list of names }
+local function find_replicas(ctx)
+  local r = {}
+  for name, tasks in pairs(task_data.read_members(ctx)) do
+    for _, task in ipairs(tasks or {}) do
+      r[task.service_id] = r[task.service_id] or list{}
+      table.insert(r[task.service_id], name)
+    end
+  end
+  return r
+end
+
+-- A new swarm knows neither the old node ID nor where the data is. `nodes`: those of the service's tasks.
+local function bind_to_machine(stored, host, nodes, notes)
+  local template = stored.TaskTemplate
+  local old = (template.Placement or {}).Constraints or list{}
+  local kept = filter(old, function(source) return not placement.needs_id({ constraints = { source } }, stored.node_id) end)
+  local has_data = stored.slot and #library "swarm/scheduler".local_volumes{ Spec = stored } > 0
+  if #kept < #old or has_data and all(nodes, function(name) return name == nodes[1] end) then
+    template.Placement = template.Placement or {}
+    template.Placement.Constraints = concat(kept, list{ "node.hostname==" .. host })
+    notes[#notes + 1] = stored.Name .. " has the new constraint node.hostname==" .. host .. ", so that it finds its data."
+  elseif has_data then
+    notes[#notes + 1] = stored.Name .. " has local data on several nodes. Give it a constraint, or it can start without this data."
+  end
+end
+
+-- → the lists for swarm.portable_objects, the labels that the node has had, and remarks
+local function rebuild(ctx, node, e, tasks)
+  local raw, labels, notes = { networks = list{}, configs = list{}, secrets = list{}, services = list{} }, {}, list{}
+  local definitions, replicas = task_store.read(ctx, node, e.root_dir, tasks), find_replicas(ctx)
+  for _, name in ipairs(task_data.service_names(tasks)) do
+    local stored = definitions[name]
+    if stored and not stored.is_job then
+      local nodes = replicas[find(tasks, function(task) return task.service == name end).service_id] or list{ node }
+      local constraints = (stored.TaskTemplate.Placement or {}).Constraints
+      for key, value in pairs(placement.needed_labels{ constraints = constraints }) do labels[key] = value end
+      bind_to_machine(stored, e.host, nodes, notes)
+      for _, network in ipairs(stored.networks or {}) do
+        network.Scope, network.Driver, raw.networks[#raw.networks + 1] = "swarm", network.Driver or "overlay", network
+      end
+      raw.services[#raw.services + 1] = { Spec = {
+        Name = name, Labels = stored.Labels, TaskTemplate = stored.TaskTemplate, EndpointSpec = stored.EndpointSpec,
+        Mode = stored.slot and { Replicated = { Replicas = #nodes } } or { Global = {} } } }
+      notes[#notes + 1] = stored.unknown[1] and name .. " lacks these settings: " .. table.concat(stored.unknown, ", ") .. "."
+    else
+      notes[#notes + 1] = "objects.json LACKS " .. name .. ", because " ..
+        (stored and "it is a job" or "quorate could not read its task") .. ". See inspect.json."
+    end
+  end
+  return raw, labels, notes
+end
+
+-- → what `docker inspect` prints, and { [secrets/NAME or configs/NAME] = { container, id } }; or nil and the reason
+local function inspect(ctx, node, root, tasks)
+  local containers, files = list{}, {}
+  for _, task in ipairs(tasks) do
+    local got = ctx.docker(node):get("/containers/" .. task.container .. "/json", { timeout = 20, newest_api = true })
+    if not got.ok then return nil, library "swarm".request_text("GET /containers/" .. task.container, got) end
+    local stored, why = ctx.read(node, root .. "/containers/" .. task.container .. "/config.v2.json")
+    if not stored then return nil, why end
+    containers[#containers + 1], stored = got.body, json.decode(stored)
+    for kind, folder in pairs{ Secret = "secrets/", Config = "configs/" } do
+      for _, used in ipairs(filter(stored[kind .. "References"] or list{}, "File")) do
+        files[folder .. used[kind .. "Name"]] = { container = task.container, id = used[kind .. "ID"] }
+      end
+    end
+  end
+  return containers, files
+end
+
+local function write_guide(node, host, labels, notes)
+  local lines = list{
+    "quorate has saved these services before it stopped their tasks on " .. node .. ". The folder has secrets in plain text.", "",
+    "To deploy them again, copy the folder to the machine of quorate as `saved`, and run there:", "",
+    "  quorate run swarm/recreate-objects --input file=saved/objects.json --input secrets=saved/secrets", "" }
+  if next(labels) then
+    lines = concat(lines, list{ "First give " .. node .. " its labels. Run on a manager:", "",
+                                "  " .. swarm.label_command(host, labels), "" })
+  end
+  lines = concat(lines, list{
+    "If other nodes have such a folder, too, use each of them, the oldest first.",
+    "The number of replicas is that of the tasks that still ran. Settings for updates and logins to registries are missing.",
+    "inspect.json has the output of docker inspect, also with the names of anonymous volumes.",
+    "When the services work, delete the folder and its copies." }, notes)
+  return table.concat(lines, "\n") .. "\n"
+end
+
+-- For a run: fails if the tasks cannot be saved. → a line for the output `kept`; nil without tasks or a root shell
+function lib.save(ctx, node, tasks)
+  if #tasks == 0 or not lib.can_save(node) then return nil end
+  local e = last_probe.engine(node)
+  local folder, names = e.root_dir .. prefix .. ctx.now(), text.few_names(task_data.service_names(tasks))
+  local function fail(why)
+    return ctx.fail(node .. ": quorate could not save " .. names .. ", and has not stopped their tasks (" .. tostring(why) ..
+      "). Repair this, or copy what you need with docker inspect and docker exec, and stop these containers yourself")
+  end
+  local function run(verb, arguments, input)
+    local argv = concat(list{ "sh", "-c", script, "quorate", verb, folder }, arguments)
+    local done = ctx.exec{ argv = argv, on = node, stdin = input, timeout = 120 }
+    if not done.ok then fail(done.message) end
+  end
+  local containers, files = inspect(ctx, node, e.root_dir, tasks)
+  if not containers then return fail(files) end
+  local raw, labels, notes = rebuild(ctx, node, e, tasks)
+  local arguments = list{ e.root_dir }
+  for path, file in pairs(files) do table.move({ file.container, file.id, path }, 1, 3, #arguments + 1, arguments) end
+  run("begin", arguments)
+  for path in pairs(files) do
+    local kind, name = string.match(path, "^(%l+)/(.*)$")
+    local spec = { Name = name }
+    if kind == "configs" then
+      local content, why = ctx.read(node, folder .. ".part/" .. path)
+      spec.Data = base64.encode(content or fail(why))
+    end
+    table.insert(raw[kind], { Spec = spec })
+  end
+  run("write", list{ "inspect.json" }, json.encode(containers))
+  run("write", list{ "objects.json" }, swarm.to_sorted_json(swarm.portable_objects(raw)))
+  run("write", list{ "README" }, write_guide(node, e.host, labels, notes))
+  run("finish", list{})
+  ctx.log(node .. ": quorate has saved " .. names .. " in " .. folder)
+  return "on " .. node .. ": " .. folder .. ", with " .. names .. " and their secrets. See its README"
+end
+
+return lib

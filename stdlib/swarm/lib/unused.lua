@@ -1,0 +1,44 @@
+-- A swarm without services, as `docker swarm init` leaves it on a former manager. A restore can replace it. `s` is state.swarm.
+
+local address, swarm_lib = library "common/address", library "swarm"
+local lib = {}
+
+function lib.is_unused(s)
+  local services = swarm.has_quorum(s) and not s.split and not s.others and seen(s, "services")
+  return services and next(services) == nil or false
+end
+
+-- The sorted names of its machines that answer, with the leader last.
+function lib.members(s)
+  local names = keys(filter(s.engines, function(e) return s.nodes[e.node_id or ""] ~= nil end))
+  return sorted(names, function(name) return s.engines[name].node_id == s.leader and 2 or s.engines[name].control and 1 or 0 end)
+end
+
+-- The engines without a record that still run tasks, by name.
+function lib.strays(s) return filter(s.engines, function(e) return seen(e, "tasks") and not s.nodes[e.node_id or ""] end) end
+
+-- Changes a state as if these machines had left. Only the other engines then know managers.
+function lib.dissolve(s, names)
+  for _, name in ipairs(names) do
+    local e = s.engines[name]
+    e.local_state, e.control, e.node_id, e.error, e.leader, e.cluster_id = "inactive", false, nil, nil, nil, nil
+    e.members, e.cert_expires, e.joined_through, e.addresses, e.address = {}, nil, nil, nil, e.site_address
+    if e.swarm_dir ~= "unknown" then e.swarm_dir, e.key_locked = "empty", false end
+  end
+  s.dissolved, s.cluster, s.nodes, s.leaders, s.places = s.leader, { autolock = "unknown" }, {}, {}, nil
+  s.managers = map(swarm_lib.believed(s.engines), function(addr)
+    local _, name = find(s.engines, function(e) return address.same_host(e.site_address, addr) end)
+    return { name = name, addr = addr, answers = false, reachability = "unknown", in_raft = true, members = list{} }
+  end)
+  swarm_lib.recount(s, "predicted: the new swarm has ended")
+end
+
+-- The state that a restore finds after it has ended an unused swarm.
+function lib.without(s)
+  if not lib.is_unused(s) then return s end
+  local after = copy(s)
+  lib.dissolve(after, lib.members(s))
+  return after
+end
+
+return lib

@@ -1,0 +1,101 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2154
+# The only manager has left its swarm, and has created a new one. The worker still runs the application.
+
+bats_require_minimum_version 1.5.0
+load ../scenario
+load ../journey
+
+setup_file() { lab_claim "$QUORATE"; }
+teardown_file() { lab_close; }
+setup() { lab_need; }
+teardown() { lab_evidence; }
+
+open_shop() {
+	lab_up "$@" --ssh
+	deploy_stack node2
+	new_desk
+	cp "$QUORATE_LAB"/{site.yaml,ssh_config} "$desk"
+	export SITE=$desk/site.yaml
+}
+
+start_anew() {
+	docker_on node1 swarm leave --force
+	docker_on node1 swarm init --advertise-addr "$(address_of node1)"
+}
+
+create_service() { docker_on node1 service create -d -q --no-resolve-image --stop-signal SIGKILL --name "$@"; }
+
+# Prints the settings of a service, without IDs and defaults.
+settings_of() {
+	engine_get node1 "/services/$1" | jq -S '.Spec | {Labels, Mode, EndpointSpec, TaskTemplate} |
+		del(.TaskTemplate.Networks[].Target, .TaskTemplate.Placement.Constraints, (.. | objects | .SecretID, .ConfigID)) |
+		[paths(scalars) as $path | "\($path | join(".")) \(getpath($path))"] | sort'
+}
+
+@test "the printed commands restore the backup, also on a worker that has joined the new swarm" {
+	open_shop 3 --workers 2
+	mkdir "$desk/backups"
+	echo 'backups: { folder: backups }' >>"$SITE"
+	backup=(swarm/backup --input "file=$desk/backups/night.tgz" --input outage=true --accept-risk swarm.held_quorum)
+	completes "${backup[@]}"
+	docker_on node1 secret create later - <<<newer
+	create_service late --secret later --constraint node.hostname==node2 lab/sleep
+	until_ 60 same node2 containers late
+	database=$(task_on node2 db)
+	start_anew
+	docker_on node1 secret create fresh - <<<new
+	docker_on node3 swarm leave
+	docker_on node3 swarm join --token "$(docker_on node1 swarm join-token -q worker)" "$(address_of node1):2377"
+	refuses not-replaced "${backup[@]}"
+	diagnoses swarm.replaced '!swarm.other_swarm'
+
+	type_in 'quorate repair'
+	exits "$screen" 5
+	names "$screen" swarm/restore fresh late
+	type_in "quorate repair --approve $(plan_id "$screen")"
+	follow_to_the_end
+	recovered 1
+	same "$database" task_on node2 db
+	same newer cat "$QUORATE_LAB"/node2/data/swarm.quorate-tasks-*/secrets/later
+	ls "$QUORATE_LAB"/node1/data/swarm.quorate-*/raft
+}
+
+@test "without a backup, the saved folder is enough to deploy the application again" {
+	open_shop 2 --workers 1
+	head -c 3000 /dev/urandom >"$desk/key"
+	docker_on node1 secret create key "$desk/key"
+	docker_on node1 config create settings - <<<'colour=blue'
+	create_service rich --constraint "node.id==$(swarm_of node2 .NodeID)" --network name=shop_back,alias=wealthy \
+		--secret source=key,target=/etc/key,uid=7,mode=0400 --config source=settings,target=/etc/app.conf \
+		--label 'route=Host(`a b`)' --env $'TEXT=it\'s "two"\nlines' --env "LONG=$(printf %09000d 1)" --endpoint-mode dnsrr \
+		--publish mode=host,published=8080,target=80 --mount type=tmpfs,target=/cache,tmpfs-size=1m --cap-add NET_ADMIN \
+		--mount type=bind,source=/run/sshd,target=/host,readonly --health-cmd 'echo ok' --health-interval 1500ms \
+		--restart-condition on-failure --restart-max-attempts 4 --reserve-memory 8M --ulimit nofile=100:200 --user 7 \
+		--log-driver json-file --log-opt max-size=1m --host gate:10.0.0.9 --placement-pref spread=node.labels.zone lab/sleep
+	until_ 60 same node2 containers rich
+	wanted=$(settings_of rich)
+	start_anew
+
+	type_in 'quorate diagnose'
+	names "$screen" swarm/restore swarm/reset-node shop_db
+	type_in 'quorate run swarm/reset-node --input nodes=node2'
+	exits "$screen" 11
+	diagnoses swarm.saved_tasks
+	exits findings 1
+	saved=$(echo "$QUORATE_LAB"/node2/data/swarm.quorate-tasks-*)
+	names "$screen" "$saved"
+	same "" find "$saved" -perm /077
+	same 0 count grep -a very-secret "$desk"/journal.db*
+
+	cp -a "$saved" "$desk/saved"
+	cat "$saved/README"
+	"$lab" ssh node1 "$(grep '^  docker ' "$saved/README")"
+	type_in "$(grep -o 'quorate run .*' "$saved/README")"
+	exits "$screen" 0
+	diff <(echo "$wanted") <(settings_of rich)
+	docker_on node2 exec "$(docker_on node2 ps -qf name=rich)" cat /etc/key /etc/app.conf |
+		cmp - <(cat "$desk/key" - <<<'colour=blue')
+	docker_on node1 service scale -d shop_web=3
+	recovered 1
+}

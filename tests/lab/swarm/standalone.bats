@@ -1,0 +1,68 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2154
+# What the start of an engine does not bring back: standalone containers, and an engine with wrong settings.
+
+bats_require_minimum_version 1.5.0
+load ../scenario
+
+setup_file() {
+	lab_claim "$QUORATE"
+	lab_up 2 --workers 1 --ssh
+}
+teardown_file() { lab_close; }
+setup() { lab_need; }
+teardown() { lab_evidence; }
+
+start() { docker_on node2 run -d --name "$@" lab/sleep; }
+running() { docker_on node2 ps --format '{{.Names}}' | sort | xargs; }
+has_given_up() { docker_on node2 inspect -f '{{.State.Status}} {{.State.Error}}' "$1" | grep '^exited .*network'; }
+engine_process() { "$lab" ssh node2 pidof dockerd; }
+
+# bats test_tags=medium
+@test "repair starts a container that has missed its network, unless another one has its volume" {
+	docker_on node1 network create -d overlay --attachable edge
+	start proxy --restart always --network edge
+	start old-db --restart always --network edge -v data:/data
+	start retired --restart unless-stopped --network edge
+	docker_on node2 kill retired
+	"$lab" kill node1 node2
+	"$lab" start node2
+	until_ 90 has_given_up proxy
+	until_ 90 has_given_up old-db
+	start new-db -v data:/data
+	"$lab" start node1
+	until_ 60 same $'ready\nready' nodes_of node1 .Status.State
+	quorate_as repair repair --yes
+	exits repair 1
+	names repair old-db new-db
+	names_not repair retired
+	same 'new-db proxy' running
+	docker_on node2 update --restart no old-db
+	diagnoses '!swarm.container_failed'
+}
+
+@test "an engine with wrong settings keeps running, and a restart names the containers that do not return" {
+	start by-hand
+	before=$(engine_process)
+	settings=('{ "log-opts": { "max-size": "10m" }, }')
+	[[ $(<"$QUORATE_LAB/node2/engine") = 20.* ]] || settings+=('{ "log-opt": 1, "nonsense": 1 }' '{ "hosts": ["unix:///run/x"] }')
+	for text in "${settings[@]}"; do
+		echo "$text" >"$QUORATE_LAB/node2/etc/daemon.json"
+		diagnoses swarm.next_start
+		quorate_as run run swarm/restart --input nodes=node2 --yes
+		exits run 4
+		names run daemon.json
+	done
+	same "$before" engine_process
+	echo '{ "log-opts": { "max-size": "10m" } }' >"$QUORATE_LAB/node2/etc/daemon.json"
+	completes swarm/restart --input nodes=node2
+	names run by-hand
+	names_not run proxy 'swarm.' 'a condition'
+}
+
+@test "a restart that fails shows the fatal line of the engine" {
+	echo '{ "storage-driver": "nonsense" }' >"$QUORATE_LAB/node2/etc/daemon.json"
+	quorate_as run run swarm/restart --input nodes=node2 --yes
+	exits run 1
+	names run 'failed to start daemon'
+}
