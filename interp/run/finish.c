@@ -274,7 +274,9 @@ static void end_incomplete(struct exec *x, struct verdict v) {
         const struct val *check = val_at(v.checks, i);
         const char *message = val_get_str(check, "message", ""), *text = val_get_str(check, "check", "");
         const bool is_unknown = val_get_bool(check, "unknown", false);
-        const char *sentence = arena_printf(x->scratch, "a postcondition does not hold: %s (%s)", message, text);
+        const char *sentence = arena_printf(x->scratch, "a postcondition does not hold: %s", message);
+        if (!x->run->rb->is_shipped) /* the expression helps only its author */
+            sentence = arena_printf(x->scratch, "%s (%s)", sentence, text);
         struct val *d = note_data(x, "postcondition", is_unknown ? message : sentence);
         field_str(x, d, "id", val_get_str(check, "id", NULL));
         field_str(x, d, "message", message);

@@ -128,3 +128,10 @@ cases:
     inputs: { file: /backups/swarm.tgz, outage: true }
     accept: [swarm.held_quorum]
     expect: { order: ["stop", archive, start, back], state: [ state.swarm.quorum.held ] }
+
+  - name: an empty swarm does not overwrite the backup of the one that it has replaced
+    set:
+      swarm.nodes.dddd4node4ddddddddddddddd: null
+      swarm.services: {}
+      swarm.engines.node4.tasks: { shop: 1 }
+    expect: { verdict: refused, message: must not replace }

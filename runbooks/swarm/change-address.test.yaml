@@ -389,3 +389,10 @@ cases:
     set: *restored_pair
     fail: { release: failed }
     expect: { exit: 1, order: ["workers[node4].join"] }
+
+  - name: a label that waits for a volume is remaining work
+    set:
+      swarm.services.db: { id: db1, mode: replicated, desired: 1, running: 0, spread: {}, homes: [],
+        volumes: [data], local_volume: true, constraints: ["node.labels.db==1"] }
+      swarm.places: { node4: { config: place, node_id: old, role: worker, labels: { db: "1" } } }
+    expect: { exit: 11, message: holds back the label db=1 }

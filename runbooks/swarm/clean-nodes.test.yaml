@@ -147,3 +147,10 @@ cases:
     world: worlds/two-leaders.yaml
     set: {}
     expect: { verdict: refused, message: two swarms with one ID have two leaders }
+
+  - name: a label that waits for a volume is remaining work
+    set:
+      swarm.services.db: { id: db1, mode: replicated, desired: 1, running: 0, spread: {}, homes: [],
+        volumes: [data], local_volume: true, constraints: ["node.labels.db==1"] }
+      swarm.places: { node2: { config: place, node_id: old, role: worker, labels: { db: "1" } } }
+    expect: { exit: 11, message: holds back the label db=1 }

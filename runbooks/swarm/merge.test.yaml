@@ -275,3 +275,11 @@ cases:
   - name: if the swarm to keep loses its quorum, the last machine of the other swarm stays
     happen: { "last[node2].leave": swarm.manager_lost=node3 }
     expect: { exit: 1, state: "state.swarm.engines.node2.local_state == 'active'" }
+
+  - name: a label that waits for a volume is remaining work
+    happen:
+      agreed:
+        swarm.services.db: { id: db1, mode: replicated, desired: 1, running: 0, spread: {}, homes: [],
+          volumes: [data], local_volume: true, constraints: ["node.labels.db==1"] }
+        swarm.places: { node1: { config: place, node_id: old, role: worker, labels: { db: "1" } } }
+    expect: { exit: 11, message: holds back the label db=1 }

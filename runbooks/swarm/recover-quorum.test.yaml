@@ -802,3 +802,29 @@ cases:
       check: reachable
       order: [force, "return[node2].leave"]
       never: ["return[node2].remove", "return[node2].join", "replace[node2].remove"]
+
+  - name: a label that waits for a volume is remaining work
+    set:
+      swarm.services.db: { id: db1, mode: replicated, desired: 1, running: 0, spread: {}, homes: [],
+        volumes: [data], local_volume: true, constraints: ["node.labels.db==1"] }
+      swarm.places: { node3: { config: place, node_id: old, role: worker, labels: { db: "1" } } }
+    expect: { exit: 11, message: holds back the label db=1 }
+
+  - name: if no election can succeed, the records go without a wait
+    set: &wiped
+      swarm.quorum.wiped: [bbbb2node2bbbbbbbbbbbbbbb, cccc3node3ccccccccccccccc]
+      swarm.engines.node2: { answers: true, local_state: inactive, control: false, swarm_dir: empty,
+        address: 10.0.0.2, members: {} }
+      swarm.engines.node3: { answers: true, local_state: inactive, control: false, swarm_dir: empty,
+        address: 10.0.0.3, members: {} }
+    attest: []
+    expect:
+      verdict: safe
+      never: [grace, found, calm]
+      order: [force, "replace[node2].remove", "replace[node3].join", workers]
+
+  - name: a worker that stays away then does not stop the run
+    set: *wiped
+    attest: []
+    fail: { workers: timeout }
+    expect: { state: state.swarm.quorum.voters == 3 }

@@ -52,7 +52,7 @@ preconditions:
 steps:
   - id: patience
     title: Give the tasks time to start without a restart
-    if: count(inputs.services) > 0
+    if: not swarm.have_ended(state.swarm, inputs.services)
     wait_for: all(inputs.services, function(name) return swarm.has_all_tasks(state.swarm, name) end)
     every: 3s
     timeout: ${{ inputs.patience }}

@@ -259,3 +259,23 @@ cases:
     expect:
       verdict: refused
       message: "These managers belong to different swarms: node1 and node2"
+
+  - name: a new machine does not get the label of a service whose volume it lacks
+    set:
+      swarm.nodes.cccc3node3ccccccccccccccc.labels: { db: "1", zone: b }
+      swarm.services.db: { id: db1, mode: replicated, desired: 1, running: 0, spread: {}, homes: [],
+        volumes: [data], local_volume: true, constraints: ["node.labels.db==1"] }
+    expect:
+      exit: 11
+      message: holds back the label db=1
+      state: table.concat(keys(state.swarm.nodes[swarm.node_id(state.swarm, "node3")].labels)) == "zone"
+
+  - name: the same holds for a machine that has joined again by hand
+    world: worlds/healthy.yaml
+    set:
+      <<: *rejoined
+      swarm.nodes.old1.labels: { rack: r7, db: "1" }
+      swarm.services.db: { id: db1, mode: replicated, desired: 1, running: 0, spread: {}, homes: [],
+        volumes: [data], local_volume: true, constraints: ["node.labels.db==1"] }
+    attest: []
+    expect: { exit: 11, state: 'state.swarm.nodes[swarm.node_id(state.swarm, "node1")].labels.db == nil' }

@@ -254,3 +254,26 @@ cases:
     world: worlds/two-leaders.yaml
     inputs: { nodes: [node1] }
     expect: { verdict: refused, message: swarm/merge }
+
+  - name: a label that waits for a volume is remaining work
+    set:
+      swarm.services.db: { id: db1, mode: replicated, desired: 1, running: 0, spread: {}, homes: [],
+        volumes: [data], local_volume: true, constraints: ["node.labels.db==1"] }
+      swarm.places: { node4: { config: place, node_id: old, role: worker, labels: { db: "1" } } }
+    expect: { exit: 11, message: holds back the label db=1 }
+
+  - name: tasks that only a machine without a shell knows are not stopped
+    set:
+      swarm.nodes.dddd4node4ddddddddddddddd: null
+      swarm.services: {}
+      swarm.engines.node4.tasks: { shop: 1 }
+      swarm.engines.node4.swarm_dir: unknown
+    expect: { verdict: refused, message: only copy of their definitions }
+
+  - name: saved services that do not run are remaining work
+    set:
+      swarm.nodes.dddd4node4ddddddddddddddd: null
+      swarm.services: {}
+      swarm.engines.node4.tasks: { shop: 1 }
+      swarm.engines.node4.saved_tasks: [/var/lib/docker/swarm.quorate-tasks-1]
+    expect: { exit: 11, message: README on node4 }

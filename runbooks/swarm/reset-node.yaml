@@ -28,7 +28,7 @@ inputs:
   copy:
     type: boolean
     default: true
-    description: Copy the swarm folder first, if the machine may have the state of a manager
+    description: First copy the swarm folder of a manager, and save the tasks that no manager knows
   data_path_addr:
     type: map
     keys: node
@@ -112,6 +112,7 @@ steps:
           node: ${{ item.name }}
           node_id: ${{ item.node_id }}
           locked: true
+          lose_tasks: ${{ not inputs.copy or nil }}
           rejoin: >-
             ${{ inputs.join ~= "no"
             and { role = item.role, data_path_addr = inputs.data_path_addr[item.name] } or nil }}

@@ -525,3 +525,28 @@ cases:
     <<: *three
     fail: { elsewhere.managers.add.join: slow }
     expect: { exit: 7, never: ["elsewhere.managers.add[new3].join"] }
+
+  - name: a new swarm without services is replaced
+    world: worlds/one-manager.yaml
+    attest: []
+    set: &anew
+      swarm.services: {}
+      swarm.nodes.dddd4node4ddddddddddddddd: null
+      swarm.engines.node1.site_address: 10.0.0.1
+      swarm.engines.node4.members: { old1: "10.0.0.1:2377" }
+      backup: { found: true, readable: true, encrypted: false, kind: swarm, engine: 20.10.24, cluster_id: old,
+        node: node1, address: 10.0.0.1, unlock_key: false, age: 60 }
+    expect: { verdict: safe, order: [unpack, dissolve, stop, extract, start] }
+
+  - name: if it does not end, its engine keeps running
+    world: worlds/one-manager.yaml
+    attest: []
+    set: *anew
+    fail: { dissolve: failed }
+    expect: { exit: 1, never: [stop] }
+
+  - name: the swarm of the backup is not replaced, even without services
+    world: worlds/one-manager.yaml
+    attest: []
+    set: { <<: *anew, swarm.cluster.id: old }
+    expect: { verdict: refused, message: has its quorum }

@@ -40,6 +40,10 @@ inputs:
       The number of managers at the end, which must be odd. The default is the number of managers
       in the backup
   key_file: { type: path, description: A file with the unlock key of an autolocked swarm }
+  save_tasks:
+    type: boolean
+    default: true
+    description: First save the running tasks that the backup may lack, each on its own node
   only_manager:
     type: boolean
     default: false
@@ -122,7 +126,8 @@ preconditions:
     message: >-
       The state of a manager still exists on
       ${{ table.concat(swarm.survivors(swarm.before_restore(state.swarm)), ', ') }}. This state is
-      probably newer than the backup. ${{ swarm.quorum_problem(swarm.before_restore(state.swarm)) }}.
+      probably newer than the backup.
+      ${{ swarm.quorum_problem(swarm.before_restore(state.swarm)) }}.
     fix: ${{ swarm.repair_fix(state.swarm) }}
   # Each of these refusals lists all needs.
   - id: engine-answers
@@ -171,8 +176,8 @@ preconditions:
       inputs: { managers: "${{ inputs.managers + 1 }}" }
   - id: start-first
     severity: warning
-    check: swarm.cheaper_start(swarm.before_restore(state.swarm)) == ""
-    message: ${{ swarm.cheaper_start(swarm.before_restore(state.swarm)) }}
+    check: swarm.cheaper_start(state.swarm) == ""
+    message: ${{ swarm.cheaper_start(state.swarm) }}
 
 steps:
   - id: unpack
@@ -185,6 +190,7 @@ steps:
       node: ${{ inputs.node }}
       file: ${{ inputs.file }}
       made: ${{ state.backup.made }}
+      lose_tasks: ${{ not inputs.save_tasks or nil }}
       may_be_older: ${{ state.backup.manifest == false or nil }}
       key_file: ${{ inputs.key_file }}
       root: ${{ state.swarm.engines[inputs.node].root_dir }}

@@ -223,3 +223,10 @@ cases:
   - name: the operator can do without the copy
     inputs: { copy_aside: false }
     expect: { order: ["demote"], never: ["copy[node3]"] }
+
+  - name: a label that waits for a volume is remaining work
+    set:
+      swarm.services.db: { id: db1, mode: replicated, desired: 1, running: 0, spread: {}, homes: [],
+        volumes: [data], local_volume: true, constraints: ["node.labels.db==1"] }
+      swarm.places: { node2: { config: place, node_id: old, role: worker, labels: { db: "1" } } }
+    expect: { exit: 11, message: holds back the label db=1 }

@@ -7,7 +7,7 @@ local swarm = library "swarm"
 local lib = {}
 
 -- The parts of the state that each swarm has.
-local parts = { "cluster", "quorum", "managers", "nodes", "services" }
+local parts = { "cluster", "quorum", "managers", "nodes", "services", "places" }
 
 -- The sorted names of the managers that report this node as their leader.
 function lib.named_by(s, leader)
@@ -129,7 +129,7 @@ local function put_back(s, leader, view)
     for _, key in ipairs(parts) do others[id][key] = one[key] end
     if not best or #leaders[id].named_by > #leaders[best].named_by then best = id end -- as in the probe
   end
-  for _, key in ipairs(parts) do s[key] = best and others[best][key] or view[key] end
+  for _, key in ipairs(parts) do s[key] = (best and others[best] or view)[key] end
   if best then others[best] = nil end
   s.leader, s.leaders, s.gone = best, leaders, view.gone
   s.others = next(others) ~= nil and others or nil

@@ -4,7 +4,9 @@ local merge = library "merge"
 local rules = {}
 
 -- Whether the step has ended a swarm without services (swarm.dissolve).
-local function is_dissolved(state, before) return state.swarm.dissolved ~= nil and state.swarm.dissolved == before.swarm.leader end
+local function is_dissolved(state, before)
+  return state.swarm.dissolved ~= nil and state.swarm.dissolved == before.swarm.leader
+end
 
 -- The rule ignores events, because no plan can prevent the failure of managers.
 rules.held_quorum = rule {

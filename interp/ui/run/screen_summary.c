@@ -87,7 +87,8 @@ static const struct val *find_restored(struct arena *a, const struct run *r) {
 static const char *describe_losses(struct arena *a, const struct item *it) {
     const char *text = NULL;
     const struct step *st = it->fan->step;
-    const struct val *losses = it->losses || st->kind != STEP_ACTION ? it->losses : val_get(st->def->decl, "losses");
+    const bool has_names = !it->losses && st->kind == STEP_ACTION && !step_no_return(st); /* a permanent loss has its full text */
+    const struct val *losses = has_names ? val_get(st->def->decl, "losses") : it->losses;
     for (size_t i = 0; i < val_len(losses); i++) {
         const char *own = val_get_str(val_at(losses, i), "text", "");
         own = it->losses ? own : text_with(a, own, redacted(a, it->with));

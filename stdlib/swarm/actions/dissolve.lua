@@ -9,7 +9,7 @@ local function read_objects(ctx, leader) return objects.list_all(ctx, leader, ct
 local function prepare(ctx, with)
   local e, ids = swarm.read_engine(ctx, with.leader), {}
   if e.cluster_id ~= with.cluster_id then return ctx.fail(with.leader .. " does not lead the swarm of the plan any more") end
-  if #read_objects(ctx, with.leader).services > 0 then return ctx.fail("The swarm has services now, so quorate does not end it") end
+  if #read_objects(ctx, with.leader).services > 0 then return ctx.fail("The swarm has services now, so it stays") end
   for _, name in ipairs(with.nodes) do ids[name] = (last_probe.engine(name) or {}).node_id end
   local saved, problem = folder_copy.make(ctx, with.leader, e.root_dir)
   return { saved = saved or ctx.fail(problem), ids = ids }
@@ -45,7 +45,10 @@ return action {
       local names = keys(found[kind .. "s"])
       parts[#parts + 1] = names[1] and "the " .. kind .. text.plural(#names, " ", "s ") .. text.few_names(names)
     end
-    return { text = list{ parts[1] and "It has " .. table.concat(parts, ", and ") .. "." or "It is empty." },
+    local others = filter(with.nodes, function(name) return name ~= with.leader end)
+    return { text = list{ parts[1] and "It has " .. table.concat(parts, ", and ") .. "." or "It is empty.",
+                          others[1] and text.few_names(others) .. " must then join again. Until then, services without a " ..
+                            "constraint can start on other nodes, WITHOUT their local volumes." },
              missing = e.swarm_dir ~= "present" and "quorate needs a root shell on " .. with.leader .. " for a copy" or
                folder_copy.lack_of_room(ctx, with.leader, e.root_dir) }
   end,

@@ -154,7 +154,17 @@ return action {
   attests = function(state, with)
     local s = state.swarm
     local e = s.engines[with.node]
-    return lib.absent(s, e and e.node_id)
+    local id = e and e.node_id
+    local r = lib.absent(s, id)
+    -- A survivor that has missed the join of these managers never hears of them (seen on Docker Engine 20.10.24 and 28.5.2).
+    for name, other in pairs(filter(s.engines, "startup")) do
+      local u = other.startup
+      local is_unlisted = u.role == "manager" and not s.managers[u.node_id or ""] and (u.members or {})[id or ""]
+      if is_unlisted and u.has_raft_log and not u.is_masked then
+        r[name] = "it has the state of a manager that " .. with.node .. " does not list. This state can be newer"
+      end
+    end
+    return r
   end,
 
   effect = forced,

@@ -39,7 +39,9 @@ end
 
 -- Whether an interrupted step has certainly not finished after the join. Without a leader, records do not have these fields.
 local function bare(s, n, with)
-  return n.labels ~= nil and n.availability ~= nil and arrival.lacks(arrival.decide(s, with, places.all(s)[with.node]), n)
+  if n.labels == nil or n.availability == nil then return false end
+  local decision = arrival.decide(s, with, places.all(s)[with.node])
+  return arrival.lacks(decision, n) or #decision.services > 0
 end
 
 -- Sets the missing labels and availability of a node. The node must have joined already, with the role that the step asks for. `swarm`: the field Swarm in the

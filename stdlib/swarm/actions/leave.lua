@@ -118,7 +118,7 @@ local function describe_tasks(ctx, with, e)
   local tasks, services, r = task_data.read(ctx, with.node) or list{}, list_remaining_services(with), list{}
   if services then
     local unknown = task_data.find_unknown(tasks, services)
-    r[1] = unknown[1] and saved_tasks.describe(with.node, unknown) .. " The swarm does NOT start them again."
+    r[1] = unknown[1] and saved_tasks.describe(with.node, unknown, with.lose_tasks) .. " The swarm does NOT start them again."
   elseif #tasks > 0 then
     r[1] = not seen(e, "tasks") and "It runs " .. text.few_names(task_data.service_names(tasks)) .. "." or nil
     local stored = e.swarm_dir == "present" and library "swarm/task_store".read(ctx, with.node, e.root_dir, tasks) or {}
@@ -132,15 +132,14 @@ end
 
 -- With `survivor`, a manager has the services, although it cannot list them. → the result of saved_tasks.save
 local function save_unknown_tasks(ctx, with, id)
-  if with.survivor or not saved_tasks.can_save(with.node) then return nil end
+  if with.survivor or with.lose_tasks or not last_probe.get() then return nil end
   local tasks, services = task_data.read(ctx, with.node), list_remaining_services(with)
   local has_record = not with.via and last_probe.get().nodes[id] ~= nil
   if has_record and not (tasks and services) then return nil end
-  if not tasks then
-    return ctx.fail(with.node .. " does not list its containers, so quorate cannot save them. Try again. " ..
-      "A restart of its engine can help, but ends these tasks")
-  end
-  return saved_tasks.save(ctx, with.node, task_data.find_unknown(tasks, services or {}))
+  local unknown = tasks and task_data.find_unknown(tasks, services or {}) or false
+  local replicas = unknown and unknown[1] and saved_tasks.find_replicas(task_data.read_members(ctx))
+  local waiver = with.via and "stop these containers yourself" or "run swarm/reset-node with --input copy=false"
+  return saved_tasks.save(ctx, with.node, unknown, replicas, waiver)
 end
 
 return action {
@@ -155,6 +154,7 @@ return action {
                survivor = { type = "node", description =
                             "another manager that keeps its state; allows a manager to leave a swarm that has no leader" },
                copy = { type = "boolean", description = "first copy the swarm folder of a manager, if quorate can read it" },
+               lose_tasks = { type = "boolean", description = "do not first save the tasks that no manager knows" },
                rejoin = { type = "map", description =
                           "inputs of the swarm.join that follows, such as role and via. The node leaves only if it could " ..
                           "join. The swarm keeps its role, labels and availability until then" },

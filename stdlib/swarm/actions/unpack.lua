@@ -39,19 +39,19 @@ end
 
 local function describe_tasks(ctx, with)
   local answers = task_data.read_members(ctx)
-  local r, unknown = task_data.describe_newer(answers, with.made), find_unknown(answers, with)
+  local r, unknown = task_data.describe_newer(answers, with.made), with.lose_tasks and {} or find_unknown(answers, with)
   local nodes = sorted(keys(unknown), function(node) return saved_tasks.can_save(node) and 1 or 0 end)
-  for _, node in ipairs(take(nodes, 3)) do r[#r + 1] = saved_tasks.describe(node, unknown[node]) end
+  r = concat(r, take(map(nodes, function(node) return saved_tasks.describe(node, unknown[node]) end), 3))
   r[#r + 1] = nodes[4] and "It saves such tasks on " .. #nodes - 3 .. " more nodes, if it has a root shell there."
   return r
 end
 
 -- The restored manager has its old ID and labels at once, so quorate cannot hold its services back.
-local function describe_empty_machine(ctx, node)
-  local e = library "swarm/last_probe".engine(node)
-  local got = e and not e.node_id and ctx.docker(node):get("/volumes", { timeout = 10 })
-  if not got or not got.ok or #(got.body.Volumes or {}) > 0 then return nil end
-  return "Neither the backup nor " .. node .. " has volumes. If the old manager had some, restore them first."
+local function describe_volumes(ctx, node)
+  local got = library "swarm/last_probe".engine(node) and ctx.docker(node):get("/volumes", { timeout = 10 }) or {}
+  local names = got.ok and filter(map(got.body.Volumes or list{}, "Name"), function(name) return #name ~= 64 end)
+  local present = names and ", and " .. node .. " has " .. (names[1] and text.few_names(sorted(names)) or "none") or ""
+  return "The backup has no volumes" .. present .. ". First restore missing ones of the old manager, or services start EMPTY."
 end
 
 return action {
@@ -65,6 +65,7 @@ return action {
                key_file = { type = "path", exists = true, description = "file with the unlock key, which must fit the backup" },
                made = { type = "number", description = "time of the backup in ms since 1970. The plan names newer tasks" },
                may_be_older = { type = "boolean", description = "`made` is only the time of the file, so all tasks are saved" },
+               lose_tasks = { type = "boolean", description = "do not save the tasks that the backup may lack" },
                root = { type = "string", required = true, description = "DockerRootDir of the node's engine" } },
   outputs  = { kept = { type = "string", description = "a line for each folder with saved tasks" } },
   changes  = list{},
@@ -79,7 +80,7 @@ return action {
 
   preview = function(ctx, with)
     local losses = with.made and describe_tasks(ctx, with) or list{}
-    losses[#losses + 1] = describe_empty_machine(ctx, with.node)
+    losses[#losses + 1] = describe_volumes(ctx, with.node)
     local s = with.old_address and library "swarm/last_probe".get()
     losses[#losses + 1] = s and task_data.describe_unbound(ctx, swarm.living_workers(s)) or nil
     return { missing = check_unlock_key(ctx, with), text = text.preview(losses) }
@@ -91,10 +92,12 @@ return action {
     local why = check_unlock_key(ctx, with) or
       control.unpack(ctx, with.node, with.file, with.root, with.old_address and readdress(ctx, with))
     if why then return ctx.fail(why) end
-    local folders = list{}
-    for node, tasks in pairs(with.made and find_unknown(task_data.read_members(ctx), with) or {}) do
-      folders[#folders + 1] = saved_tasks.save(ctx, node, tasks)
-    end
-    return { kept = table.concat(folders, "\n") }
+    local answers = with.made and not with.lose_tasks and task_data.read_members(ctx) or {}
+    local unknown, replicas = find_unknown(answers, with), saved_tasks.find_replicas(answers)
+    local lines = ctx.all(map(answers, function(tasks, node)
+      local own = unknown[node] or (tasks or not saved_tasks.is_promised(node)) and list{}
+      return function() return saved_tasks.save(ctx, node, own, replicas, "add --input save_tasks=false") or false end
+    end))
+    return { kept = table.concat(values(filter(lines, function(line) return line end)), "\n") }
   end,
 }

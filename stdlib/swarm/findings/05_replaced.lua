@@ -16,7 +16,8 @@ local function find_backup(state, strays)
 end
 
 local function find_strays(s)
-  if not unused.is_unused(s) or any(swarm.survivors(s), function(name) return not swarm.is_member(s, name) end) then return nil end
+  if not unused.is_unused(s) then return nil end
+  if any(swarm.survivors(s), function(name) return not swarm.is_member(s, name) end) then return nil end
   return filter(unused.strays(s), function(e) return e.tasks_of ~= s.cluster.id end)
 end
 

@@ -57,7 +57,8 @@ findings.data_missing = finding {
   when = function(state)
     local waiting_data = library "swarm/waiting_data"
     return map(take(waiting_data.list_held(state.swarm), most), function(held)
-      return { what = text.few_names(held.services) .. " must wait for data on " .. held.name, evidence = list{ held.text },
+      local who = held.services[1] and text.few_names(held.services) or "A label"
+      return { what = who .. " must wait for data on " .. held.name, evidence = list{ held.text },
                advice = waiting_data.advise(held), is_lasting = true }
     end)
   end,

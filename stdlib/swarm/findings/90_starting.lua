@@ -42,7 +42,7 @@ m.doubt_about_starting = func {
 m.cheaper_start = func {
   summary = "cheaper_start(swarm) → a warning for a force or a restore if stopped managers still have their state, or \"\"",
   call = function(s)
-    if not startup.replaces_recovery(s) then return "" end
+    if not startup.replaces_recovery(library "swarm/unused".without(s)) then return "" end
     return "Managers that do not run still have their state. Starting them loses nothing. To see how: " .. suggest("diagnose")
   end,
 }

@@ -67,6 +67,7 @@ internal.ask_engine = func {
     for _, m in ipairs(its.RemoteManagers or {}) do e.members[m.NodeID] = m.Addr end
     e.address = address.host(its.NodeAddr) or node.address
     e.host, e.version, e.root_dir = info.Name, info.ServerVersion, info.DockerRootDir
+    e.facts = e.local_state == "inactive" and library "swarm/placement".read_facts(info) or nil
     -- The engine may read its clock at any time between the request and the answer. So quorate compares the clocks only if the answer came quickly.
     local theirs, took = swarm.parse_time(info.SystemTime), answered - sent
     e.clock_offset_ms = theirs and took <= 2000 and theirs - (sent + answered) // 2 or

@@ -156,7 +156,8 @@ end
 -- they have to report the loss for `election` seconds. A manager that runs, but refuses quorate, may be part of a majority. Then
 -- the quorum is not known.
 internal.observe_leadership = func {
-  summary = "observe_leadership(ctx, engines) → {views, leaders, held, why, watched, wiped}. `held` is nil if the state of the quorum cannot be determined. For probes",
+  summary = "observe_leadership(ctx, engines) → {views, leaders, held, why, watched, wiped}. " ..
+    "`held` is nil if the state of the quorum cannot be determined. For probes",
   call = function(ctx, engines)
     local start, named_since, reached_since, lost_since, losses, unclear, said = ctx.now(), nil, nil, nil, 0, 0, nil
     local function since(t) return (ctx.now() - t) / 1000 end
@@ -195,7 +196,8 @@ internal.observe_leadership = func {
         local alive, members = lib.alive(engines)
         local was_watched = #alive < quorum(count(members)) and watched >= apart -- earlier probes count, too
         r.wiped = losses == 1 and wiped.find(ctx, engines, views) or nil
-        if r.wiped or was_watched or losses >= 2 and since(lost_since) >= (#alive >= quorum(count(members)) and election or apart) then
+        local needed = #alive >= quorum(count(members)) and election or apart
+        if r.wiped or was_watched or losses >= 2 and since(lost_since) >= needed then
           local refusing = map(leaderless.refusing_managers(engines, members),
                                function(name) return name .. " " .. lib.no_report(engines[name]) end)
           if #refusing > 0 then r.why = lib.sentences{ r.why, lib.sentences(refusing) } else r.held = false end

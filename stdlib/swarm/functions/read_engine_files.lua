@@ -62,6 +62,8 @@ return func {
     if not names then return unseen(tostring(why)) end
     local pem, pem_why = ctx.read(node, root .. "/swarm/certificates/swarm-node.crt", 65536)
     if not is_own(ctx, node, info, pem) then return unseen(root .. " may belong to another engine") end
+    local saved = filter(names, function(name) return string.find(name, "^swarm%.quorate%-tasks%-%d+$") ~= nil end)
+    r.saved_tasks = saved[1] and map(saved, function(name) return root .. "/" .. name end)
     local disk, disk_why = ctx.disk(node, root)
     r.disk_free_percent = disk and disk.total > 0 and math.floor(100 * disk.free / disk.total) or unobserved(node .. ": " .. tostring(disk_why or "the size of its disk is not known"))
     local free = disk and disk.total > 0 and math.floor(disk.free) >> 20

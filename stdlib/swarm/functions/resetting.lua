@@ -128,10 +128,12 @@ resetting.with_unsaved_tasks = func {
     "cannot read",
   call = function(s, names)
     local services = seen(s, "services") or {}
-    return keys(filter(library "swarm/unused".strays(s), function(e, name)
-      return contains(names, name) and not swarm.can_copy_directory(s, name) and
-        any(e.tasks, function(_, service) return not services[service] end)
-    end))
+    return filter(names, function(name)
+      local e = s.engines[name]
+      if not e or s.nodes[e.node_id or ""] or swarm.can_copy_directory(s, name) then return false end
+      local tasks, unread = seen(e, "tasks")
+      return unread ~= nil or any(tasks or {}, function(_, service) return not services[service] end)
+    end)
   end,
 }
 

@@ -90,6 +90,16 @@ services.can_restart = func {
   call = function(s, name) return s.services[name] ~= nil and health.can_restart(s.services[name]) end,
 }
 
+services.have_ended = func {
+  summary = "have_ended(swarm, names) → whether the tasks of all these services have ended, so that only a restart starts them",
+  call = function(s, names)
+    return all(names, function(name)
+      local problems = s.services[name] and health.problems(s.services[name]) or list{}
+      return #problems > 0 and all(problems, function(p) return p.kind == "ended" end)
+    end)
+  end,
+}
+
 services.restart_fix = func {
   summary = "restart_fix(swarm, tried) → a fix that restarts the services for which a restart can help, without those in " ..
             "`tried`; or nil",

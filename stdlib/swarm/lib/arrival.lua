@@ -6,16 +6,20 @@ local placement, places, waiting_data = library "swarm/placement", library "swar
 local text = library "common/text"
 local lib = {}
 
-local function bare_record(s, join) return { host = (s.engines[join.node] or {}).host, role = join.role or "manager", labels = {} } end
+local function bare_record(s, join)
+  local e = s.engines[join.node] or {}
+  return { host = e.host, facts = e.facts, role = join.role or "manager", labels = {} }
+end
 
 -- `place` can be nil. → { labels, availability, services, rest, notes }. services: those that get the new ID. rest: the place
 -- with what must wait for data, or nil
 function lib.decide(s, join, place)
   local wanted, old_id = places.complete(join, place), (place or {}).node_id
   local labels, held, waiting = waiting_data.divide(s, join.node, bare_record(s, join), wanted.labels)
-  local free, blocked = waiting_data.list_bound(s, join.node, old_id)
+  if join.left and not seen(s, "services") then labels, held = wanted.labels or {}, {} end -- the machine has its old disk
+  local free, blocked = waiting_data.list_bound(s, join.node, old_id ~= (s.engines[join.node] or {}).node_id and old_id)
   local notes = map(blocked, function(service) return waiting_data.describe_blocked(s, join.node, service) end)
-  notes[#notes + 1] = waiting[1] and waiting_data.describe_held(s, join.node, held, waiting)
+  notes[#notes + 1] = next(held) and waiting_data.describe_held(s, join.node, held, waiting)
   return { labels = labels, availability = wanted.availability or "active", services = free, notes = notes,
            rest = notes[1] and { node_id = old_id, role = join.role or "manager", labels = held, availability = "active",
                                  is_due = false } }
@@ -73,7 +77,6 @@ function lib.apply(ctx, join, via, record)
   local stored = places.list_configs(engine, join.node)
   local place = places.newest(stored)
   local decision = lib.decide(present(join), join, place)
-  if (place or {}).node_id == record.ID then decision.services = list{} end
   local is_bare = lib.lacks(decision, places.read_record(record))
   if is_bare then
     swarm_lib.update_node(ctx, via, engine, record.ID, function(spec)

@@ -38,15 +38,14 @@ local function parse_forwarding(output)
   return next(places) and places or nil
 end
 
--- → the values for `leftovers` (nil if there are none), `stored_logs` and `saved_tasks`; nothing if quorate cannot read them
+-- → the values for `leftovers` (nil if there are none) and `stored_logs`. Returns nothing if quorate cannot read them
 function lib.read(ctx, node, root, e)
   local argv = list{ "sh", "-c", script, "quorate", root, forward_script, node }
   local got = ctx.exec{ argv = argv, on = node, timeout = 20, reads = true }
   if not got.ok then return nil end
-  local found, logs, saved = { forwarding = parse_forwarding(got.stdout) }, list{}, list{}
+  local found, logs = { forwarding = parse_forwarding(got.stdout) }, list{}
   for key, value in string.gmatch(got.stdout, "([%l_]+) ([^\n]*)") do
     if key == "raft_log" or key == "copy" then logs[#logs + 1] = key == "copy" and value or "swarm" end
-    if key == "saved" then saved[#saved + 1] = root .. "/" .. value end
     if key == "edit" then found.log = last_changes.read_edit(ctx, node, root, not e.answers or e.local_state == "locked") end
     if key == "key_link" then found.key = e.key_decrypted and "decrypted" or "linked" end
     if key == "missing_rule" then found.lacks_rules = true end
@@ -55,14 +54,13 @@ function lib.read(ctx, node, root, e)
       table.insert(found[key], value)
     end
   end
-  return next(found) and found or nil, logs, saved[1] and saved
+  return next(found) and found or nil, logs
 end
 
 local function read_engines(ctx, s, engines)
   ctx.all(map(filter(engines, lib.root_of), function(e, name)
     return function()
-      local found, logs, saved = lib.read(ctx, name, lib.root_of(e), e)
-      e.saved_tasks = saved
+      local found, logs = lib.read(ctx, name, lib.root_of(e), e)
       e.leftovers, e.stored_logs = found, not swarm.has_quorum(s) and logs and #logs > 0 and logs or nil
     end
   end))

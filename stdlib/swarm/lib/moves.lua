@@ -97,8 +97,8 @@ function lib.advise_on_silent(s, name)
     return is_own and n.state == "ready" and (n.seen_at or not n.name and n.addr) and
       not address.same_host(n.seen_at or n.addr, e.site_address)
   end)
-  return n and name .. " is not lost: the leader lists it as ready at " .. (n.seen_at or n.addr) .. ". Write this address into " ..
-    "the site file, also in its URL, and run quorate diagnose again" or nil
+  return n and name .. " is not lost: the leader lists it as ready at " .. (n.seen_at or n.addr) .. ". Write this address " ..
+    "into the site file, also in its URL, and run quorate diagnose again" or nil
 end
 
 function lib.describe(name, move) return name .. " is at " .. move.new .. ", but the swarm advertises it at " .. move.old end

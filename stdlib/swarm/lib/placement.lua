@@ -32,7 +32,8 @@ end
 
 function lib.rebind_command(name, service, old, new)
   local source = find(service.constraints, function(own) return is_for_id(own, old) end)
-  return "docker service update --constraint-add node.id==" .. new .. " --constraint-rm " .. text.shell_word(source) .. " " .. name
+  return "docker service update --constraint-add node.id==" .. new .. " --constraint-rm " .. text.shell_word(source) ..
+    " " .. name
 end
 
 local function list_constrained(services) return filter(services, "constraints") end
@@ -70,10 +71,21 @@ local function excludes(c, n)
   return value ~= nil and (string.lower(value) == c.value) ~= c.equal
 end
 
+-- The value for `facts` of a machine, from its GET /info.
+function lib.read_facts(info)
+  local r = { ["node.platform.os"] = info.OSType, ["node.platform.arch"] = info.Architecture }
+  for _, label in ipairs(info.Labels or {}) do
+    local key, value = string.match(label, "^([^=]*)=?(.*)$")
+    r["engine.labels." .. key] = value
+  end
+  return next(r) and r
+end
+
 -- Whether the record `n` violates no constraint, as far as it shows. A node that has not joined yet has no `id`.
 function lib.may_fit(service, n, id)
   return not any(parse(service), function(c)
     local value = ({ ["node.id"] = id or "", ["node.role"] = n.role })[string.lower(c.key)]
+    if n.facts and not value then value = n.facts[c.key] or string.find(c.key, "^engine%.labels%.") and "" end
     return excludes(c, n) or type(value) == "string" and (string.lower(value) == c.value) ~= c.equal
   end)
 end

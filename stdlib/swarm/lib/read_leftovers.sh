@@ -10,7 +10,6 @@ sh -c "$2" quorate read "$3"
 for folder in swarm.quorate-*; do
 	case $folder in
 	*.part | *.incomplete-*) echo "partial $folder" ;;
-	*-tasks-*) echo "saved $folder" ;;
 	*)
 		if [ -e "$folder.unused" ]; then echo "unpacked $folder"; elif has_log "$folder"; then echo "copy $folder"; fi
 		;;

@@ -7,7 +7,7 @@ PATH=$PATH:/usr/sbin:/sbin
 # Each start logs "Starting up". In newer engines, the last error is a line without a level. A panic in swarmkit's use of
 # bbolt comes from tasks.db, its only such database (seen on Docker Engine 20.10.24 and 28.5.2). A locked engine panics at
 # its unlock, and systemd then starts it again. A panic of logrus has its text in the line before.
-journalctl -q -u docker -n 3000 -o cat 2>/dev/null | awk '
+[ "${2-}" = validate ] || journalctl -q -u docker -n 3000 -o cat 2>/dev/null | awk '
 	/^Starting [Dd]ocker/ { fatal = "" }
 	/msg"?[=:]"Starting up"/ { earlier = bolt && swarm; fatal = ""; stacks = bolt = swarm = panic = raft = 0 }
 	/^(panic|fatal error): / && !panic { if ($0 !~ /logrus/ || fatal == "") fatal = $0; panic = 1 }
@@ -23,7 +23,7 @@ journalctl -q -u docker -n 3000 -o cat 2>/dev/null | awk '
 if grep -qsx dockerd /proc/[0-9]*/comm; then echo 'process yes'; fi
 
 unit=$(systemctl show -p LoadState -p ExecStart -p Environment -p EnvironmentFiles -p FragmentPath -p DropInPaths \
-	-p ExecMainExitTimestamp docker 2>/dev/null)
+	-p ExecMainExitTimestamp -p MainPID docker 2>/dev/null)
 property() { printf '%s\n' "$unit" | sed -n "s/^$1=//p"; }
 echo "unit $(property LoadState)"
 words=$({
@@ -53,16 +53,31 @@ done
 
 [ "$(id -u)" = 0 ] || exit 0
 
+# Prints the command of the unit, with the variables from its environment files.
+unit_command() {
+	for word in $(property ExecStart | sed -n 's/.*argv\[\]=\([^;]*\);.*/\1/p'); do
+		case $word in
+		\$*)
+			property EnvironmentFiles | while read -r file _; do cat "$file"; done |
+				sed -n "s/^ *$(printf %s "$word" | tr -cd 'A-Za-z0-9_')=//p" | tail -n 1 | tr -d "\"'"
+			;;
+		*) printf '%s\n' "$word" ;;
+		esac
+	done
+}
+
 # With --validate, dockerd only checks its settings (https://github.com/moby/moby/pull/42393). It needs the options of the unit,
-# because a setting must not be in both places. systemctl shows them without quotes and without the values of variables. So they
-# count only if they are valid by themselves, or if dockerd does not know one.
+# because a setting must not be in both places. These have lost their quotes. So they count only if they are valid by themselves,
+# or if dockerd does not know one.
 validate() (
+	# Without the unit, as in a snap, the engine can use another file.
+	[ -n "$(property ExecStart)" ] || ! pgrep -f '^[^ ]*dockerd .*--config-file' >/dev/null || return
 	set -f
 	# shellcheck disable=SC2046 # a list of words
-	set -- $(property ExecStart | sed -n 's/.*argv\[\]=\([^;]*\);.*/\1/p' | sed 's/ \$[^ ]*//g')
+	set -- $(unit_command)
 	program=${1-}
-	enter="nsenter --mount --root --target $(pidof -s dockerd)" # the unit can have its own mounts
-	$enter true || enter=
+	enter="nsenter --mount --root --target=$(property MainPID)" # the unit can have its own mounts
+	if [ "${program##*/}" = dockerd ] && ! $enter "$program" --version >/dev/null; then enter=; fi
 	if [ "${program##*/}" != dockerd ] || ! $enter "$program" --help | grep -q -e --validate; then
 		echo "unvalidated $config"
 		return

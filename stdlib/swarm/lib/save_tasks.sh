@@ -25,6 +25,7 @@ case $verb in
 begin)
 	root=$1
 	shift
+	rm -rf -- "$part"
 	mkdir -- "$part" "$part/secrets" "$part/configs"
 	while [ $# -gt 0 ]; do
 		copy_mounted "$root" "$1" "$2" "$3"

@@ -7,23 +7,28 @@ local lib = {}
 
 local prefix = "/swarm.quorate-tasks-"
 
+local promised = {} -- by name: a plan of this process has said that it saves the tasks of this node
+
+function lib.is_promised(node) return promised[node] == true end
+
 function lib.can_save(node) return (last_probe.engine(node) or {}).swarm_dir == "present" end
 
--- The sentence for a plan, or nil if there are no tasks.
-function lib.describe(node, tasks)
-  if #tasks == 0 then return nil end
+-- The sentence for a plan.
+function lib.describe(node, tasks, is_waived)
   local names = text.names(task_data.service_names(tasks), 20)
+  if is_waived then return "This LOSES the definitions and secrets of " .. names .. "." end
   if not lib.can_save(node) then
     return "Without a root shell on " .. node .. ", this LOSES the definitions and secrets of " .. names .. "."
   end
+  promised[node] = true
   return "First saves " .. names .. ", with secrets and configs, in " .. last_probe.engine(node).root_dir .. prefix .. "* on " ..
     node .. "."
 end
 
--- The nodes of the running tasks of each service in the site: { [service ID] = list of names }
-local function find_replicas(ctx)
+-- The nodes of the running tasks of each service: { [service ID] = list of names }. `answers`: from task_data.read_members.
+function lib.find_replicas(answers)
   local r = {}
-  for name, tasks in pairs(task_data.read_members(ctx)) do
+  for name, tasks in pairs(answers) do
     for _, task in ipairs(tasks or {}) do
       r[task.service_id] = r[task.service_id] or list{}
       table.insert(r[task.service_id], name)
@@ -43,14 +48,14 @@ local function bind_to_machine(stored, host, nodes, notes)
     template.Placement.Constraints = concat(kept, list{ "node.hostname==" .. host })
     notes[#notes + 1] = stored.Name .. " has the new constraint node.hostname==" .. host .. ", so that it finds its data."
   elseif has_data then
-    notes[#notes + 1] = stored.Name .. " has local data on several nodes. Give it a constraint, or it can start without this data."
+    notes[#notes + 1] = stored.Name .. " has local data on several nodes. Give it a constraint, or it can start without it."
   end
 end
 
 -- → the lists for swarm.portable_objects, the labels that the node has had, and remarks
-local function rebuild(ctx, node, e, tasks)
+local function rebuild(ctx, node, e, tasks, replicas)
   local raw, labels, notes = { networks = list{}, configs = list{}, secrets = list{}, services = list{} }, {}, list{}
-  local definitions, replicas = task_store.read(ctx, node, e.root_dir, tasks), find_replicas(ctx)
+  local definitions = task_store.read(ctx, node, e.root_dir, tasks)
   for _, name in ipairs(task_data.service_names(tasks)) do
     local stored = definitions[name]
     if stored and not stored.is_job then
@@ -78,10 +83,13 @@ local function inspect(ctx, node, root, tasks)
   local containers, files = list{}, {}
   for _, task in ipairs(tasks) do
     local got = ctx.docker(node):get("/containers/" .. task.container .. "/json", { timeout = 20, newest_api = true })
-    if not got.ok then return nil, library "swarm".request_text("GET /containers/" .. task.container, got) end
-    local stored, why = ctx.read(node, root .. "/containers/" .. task.container .. "/config.v2.json")
+    if not got.ok and got.status ~= 404 then return nil, library "swarm".request_text("GET /containers/ID", got) end
+    local stored, why = "{}", nil -- a container that has ended has no secrets any more
+    if got.ok and got.body.State.Running then
+      stored, why = ctx.read(node, root .. "/containers/" .. task.container .. "/config.v2.json")
+    end
     if not stored then return nil, why end
-    containers[#containers + 1], stored = got.body, json.decode(stored)
+    containers[#containers + 1], stored = got.ok and got.body or nil, json.decode(stored)
     for kind, folder in pairs{ Secret = "secrets/", Config = "configs/" } do
       for _, used in ipairs(filter(stored[kind .. "References"] or list{}, "File")) do
         files[folder .. used[kind .. "Name"]] = { container = task.container, id = used[kind .. "ID"] }
@@ -92,15 +100,16 @@ local function inspect(ctx, node, root, tasks)
 end
 
 local function write_guide(node, host, labels, notes)
-  local lines = list{
-    "quorate has saved these services before it stopped their tasks on " .. node .. ". The folder has secrets in plain text.", "",
-    "To deploy them again, copy the folder to the machine of quorate as `saved`, and run there:", "",
-    "  quorate run swarm/recreate-objects --input file=saved/objects.json --input secrets=saved/secrets", "" }
+  local deploy = { runbook = "swarm/recreate-objects", inputs = { file = "saved/objects.json", secrets = "saved/secrets" } }
+  local lines = list{ "quorate has saved these services before it stopped their tasks on " .. node .. ".",
+                      "The folder has secrets in plain text.", "" }
   if next(labels) then
     lines = concat(lines, list{ "First give " .. node .. " its labels. Run on a manager:", "",
                                 "  " .. swarm.label_command(host, labels), "" })
   end
   lines = concat(lines, list{
+    "To deploy the services again, copy this folder to the machine of quorate as `saved`, and run there:", "",
+    "  " .. suggest(deploy), "",
     "If other nodes have such a folder, too, use each of them, the oldest first.",
     "The number of replicas is that of the tasks that still ran. Settings for updates and logins to registries are missing.",
     "inspect.json has the output of docker inspect, also with the names of anonymous volumes.",
@@ -108,15 +117,20 @@ local function write_guide(node, host, labels, notes)
   return table.concat(lines, "\n") .. "\n"
 end
 
--- For a run: fails if the tasks cannot be saved. → a line for the output `kept`; nil without tasks or a root shell
-function lib.save(ctx, node, tasks)
-  if #tasks == 0 or not lib.can_save(node) then return nil end
-  local e = last_probe.engine(node)
-  local folder, names = e.root_dir .. prefix .. ctx.now(), text.few_names(task_data.service_names(tasks))
+-- For a run: fails if the tasks cannot be saved. `tasks` is false if the engine has not listed them. `replicas`: from
+-- lib.find_replicas. `waiver`: how to continue without. → a line for the output `kept`, or nil
+function lib.save(ctx, node, tasks, replicas, waiver)
   local function fail(why)
-    return ctx.fail(node .. ": quorate could not save " .. names .. ", and has not stopped their tasks (" .. tostring(why) ..
-      "). Repair this, or copy what you need with docker inspect and docker exec, and stop these containers yourself")
+    return ctx.fail(node .. ": quorate could not save its tasks, and has not stopped them (" .. tostring(why) ..
+      "). Repair this, and try again. To LOSE their definitions and secrets instead, " .. waiver)
   end
+  if tasks and #tasks == 0 or not lib.can_save(node) and not promised[node] then return nil end
+  if not tasks then return fail("its engine does not list them") end
+  if not lib.can_save(node) then return fail("it cannot read the files of the engine now") end
+  local e = last_probe.engine(node)
+  local folder, names = e.root_dir .. prefix .. ctx.run.since, text.few_names(task_data.service_names(tasks))
+  local kept = "on " .. node .. ": " .. folder .. ", with " .. names .. " and their secrets. See its README"
+  if contains(e.saved_tasks or {}, folder) then return kept end
   local function run(verb, arguments, input)
     local argv = concat(list{ "sh", "-c", script, "quorate", verb, folder }, arguments)
     local done = ctx.exec{ argv = argv, on = node, stdin = input, timeout = 120 }
@@ -124,7 +138,7 @@ function lib.save(ctx, node, tasks)
   end
   local containers, files = inspect(ctx, node, e.root_dir, tasks)
   if not containers then return fail(files) end
-  local raw, labels, notes = rebuild(ctx, node, e, tasks)
+  local raw, labels, notes = rebuild(ctx, node, e, tasks, replicas)
   local arguments = list{ e.root_dir }
   for path, file in pairs(files) do table.move({ file.container, file.id, path }, 1, 3, #arguments + 1, arguments) end
   run("begin", arguments)
@@ -142,7 +156,7 @@ function lib.save(ctx, node, tasks)
   run("write", list{ "README" }, write_guide(node, e.host, labels, notes))
   run("finish", list{})
   ctx.log(node .. ": quorate has saved " .. names .. " in " .. folder)
-  return "on " .. node .. ": " .. folder .. ", with " .. names .. " and their secrets. See its README"
+  return kept
 end
 
 return lib

@@ -30,6 +30,11 @@ end
 -- Many containers share the engine's socket.
 local function has_data(mount) return mount.RW and (mount.Source or "") ~= "" and not string.find(mount.Source, "%.sock$") end
 
+local function is_within(a, b)
+  if a.Name and b.Name then return a.Name == b.Name end
+  return (b.Source or "") ~= "" and string.sub((a.Source or "") .. "/", 1, #b.Source + 1) == b.Source .. "/"
+end
+
 -- The name of a running container that writes where this one does, or nil. Both results are nil only if there is none.
 function lib.find_rival(engine, container)
   local own = filter(container.Mounts or list{}, has_data)
@@ -37,15 +42,19 @@ function lib.find_rival(engine, container)
   local got = engine:get("/containers/json", options)
   if not got.ok then return nil, library "swarm".request_text("GET /containers/json", got) end
   local function is_shared(mount)
-    return mount.RW and any(own, function(m) return (m.Name or m.Source) == (mount.Name or mount.Source) end)
+    return mount.RW and any(own, function(m) return is_within(m, mount) or is_within(mount, m) end)
   end
   local rival = find(got.body, function(other) return other.Id ~= container.Id and any(other.Mounts or {}, is_shared) end)
   return rival and name_of(rival)
 end
 
+-- Any other error gives only a warning.
+local attachment_errors = { "attach%a* to network", "network %S+ not found", "network.* swarm", "swarm.* network" }
+
 -- Each start of an engine creates the network `bridge` again. A start that fails does not change StartedAt.
 local function find_missed_network(ctx, node, manager, container)
-  if not string.find(string.lower(container.State.Error), "network", 1, true) then return nil end
+  local words = string.lower(container.State.Error)
+  if not any(attachment_errors, function(pattern) return string.find(words, pattern) end) then return nil end
   local bridge = ctx.docker(node):get("/networks/bridge", options)
   local started = bridge.ok and swarm.parse_time(bridge.body.Created)
   local last_run = swarm.parse_time(container.State.StartedAt) or 0

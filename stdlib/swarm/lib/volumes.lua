@@ -19,7 +19,7 @@ local function list_names(service)
   for _, m in ipairs(((service.Spec.TaskTemplate or {}).ContainerSpec or {}).Mounts or {}) do
     local config = (m.VolumeOptions or {}).DriverConfig or {}
     if m.Type == "volume" and (m.Source or "") ~= "" and not m.ReadOnly and is_local(config.Name, config.Options) then
-      r[#r + 1] = m.Source
+      r[#r + 1] = (string.gsub(m.Source, "{{%s*%.Service%.Name%s*}}", service.Spec.Name))
     end
   end
   return r
@@ -41,10 +41,13 @@ function lib.new_reader(ctx, engines)
   end
 end
 
--- A name can have templates, such as {{.Task.Slot}}.
+-- A name can have templates. The rest of the name must then identify the volume.
 local function has_volume(store, name)
   if not string.find(name, "{{", 1, true) then return store[name] ~= nil end
-  local pattern = "^" .. string.gsub(string.gsub(name, "[^%w{}]", "%%%0"), "{{.-}}", ".*") .. "$"
+  if not string.find(string.gsub(name, "{{.-}}", ""), "%w") then return false end
+  local pattern = "^" .. string.gsub(string.gsub(name, "[^%w{}]", "%%%0"), "{{.-}}", function(template)
+    return string.find(template, "Slot") and "%d+" or ".+"
+  end) .. "$"
   return any(store, function(_, own) return string.find(own, pattern) ~= nil end)
 end
 
@@ -62,28 +65,38 @@ function lib.locate(service, engines, nodes, read_stores)
   local doubt = next(unasked) and " (quorate could not ask " .. text.few_names(keys(unasked)) .. ")" or ""
   if #holders == 0 then return { text = "No engine lists " .. what .. doubt .. ". First restore the data on a node" } end
   if #holders > 1 then
-    return { text = text.few_names(holders) .. " each have " .. what .. ". Choose the node with the right data", is_anywhere = true }
+    return { text = text.few_names(holders) .. " each have " .. what .. ". Choose the node with the right data",
+             is_anywhere = true }
   end
-  return { text = holders[1] .. " has " .. what .. doubt, is_anywhere = true, node_id = doubt == "" and engines[holders[1]].node_id }
+  return { text = holders[1] .. " has " .. what .. doubt, is_anywhere = true,
+           node_id = doubt == "" and engines[holders[1]].node_id }
 end
+
+local function outlasts_task(name) return not string.find(name, "%.Task%.[IN]") end -- .Task.ID or .Task.Name
 
 local most_homes = 16 -- a service for which more nodes fit does not depend on one machine
 
 -- Sets `homes` in the services that run nowhere. Sets `volumes` in them and in those that are bound to a node ID, and lists
 -- which of these volumes each engine has. The leader counts the tasks of a wiped machine until it notices its loss.
 function lib.read_waiting(view, engines, nodes, services, read_stores)
-  local wanted = {}
+  local wanted, must_ask = {}, false
   for _, entry in pairs(services) do
     local service = view.services[entry.id]
     local must_run = entry.mode == "global" or entry.desired > (entry.completed or 0)
-    local homes = must_run and all(entry.spread, function(_, id) return nodes[id].ghost end) and scheduler.list_homes(view, service)
+    local runs_nowhere = all(entry.spread, function(_, id) return nodes[id].ghost end)
+    local homes = must_run and runs_nowhere and scheduler.list_homes(view, service)
     entry.homes = homes and #homes <= most_homes and copy(homes) or nil
     local is_bound = any(entry.constraints or {}, function(source) return string.find(string.lower(source), "^%s*node%.id") end)
-    local names = (entry.homes or is_bound) and list_names(service) or list{}
+    local names = filter((entry.homes or is_bound) and list_names(service) or list{}, outlasts_task)
     entry.volumes = names[1] and names
     for _, name in ipairs(names) do wanted[name] = true end
+    must_ask = must_ask or names[1] and (entry.homes or entry.running == 0)
+    for id in pairs(names[1] and entry.spread or {}) do -- a running task has its volumes
+      local e = not nodes[id].ghost and engines[nodes[id].name or ""]
+      if e then e.volumes = concat(seen(e, "volumes") or list{}, names) end
+    end
   end
-  for name, store in pairs(next(wanted) and read_stores() or {}) do
+  for name, store in pairs(must_ask and read_stores() or {}) do
     local e = engines[name]
     local present = store and filter(keys(wanted), function(volume) return has_volume(store, volume) end)
     e.volumes = present and concat(seen(e, "volumes") or list{}, present) or unobserved(name .. " does not list its volumes")

@@ -27,14 +27,16 @@ local function users_of(s, key)
 end
 
 local function with_labels(record, labels)
-  local r = { host = record.host, role = record.role, labels = copy(record.labels or {}) }
+  local r = { host = record.host, role = record.role, facts = record.facts, labels = copy(record.labels or {}) }
   for key, value in pairs(labels) do r.labels[key] = value end
   return r
 end
 
 -- Divides the labels that the machine `name` shall get. `record`: its { host, role, labels } without them.
--- → the labels to set, those to hold back, and the services that would start empty with these
+-- → the labels to set, those to hold back, and the services that would start empty with these. Without a list
+-- of the services, each label can do this
 function lib.divide(s, name, record, labels)
+  if select(2, seen(s, "services")) then return {}, copy(labels or {}), list{} end
   local given, held, services = copy(labels or {}), {}, list{}
   for service_name, service in pairs(next(given) and once(s, list_waiting) or {}) do
     if #lib.find_missing(s, name, service) > 0 and placement.may_fit(service, with_labels(record, labels)) then
@@ -51,7 +53,8 @@ end
 -- Sentences about a result of lib.divide, without the last full stop.
 function lib.describe_held(s, name, held, services)
   local others, parts = {}, map(take(services, 5), function(service) return describe_lack(s, name, service) end)
-  for key in pairs(held) do
+  parts[1] = parts[1] or "The swarm does not list its services, which may need volumes on " .. name
+  for key in pairs(services[1] and held or {}) do
     for _, user in ipairs(users_of(s, key)) do others[user] = not contains(services, user) or nil end
   end
   parts[#parts + 1] = "So quorate holds back " .. library "swarm/places".describe{ labels = held }
@@ -91,7 +94,7 @@ function lib.list_held(s)
     local shown_id = id == library "swarm".future_id(name) and "NEW_ID" or id
     if n then
       local _, held, services = lib.divide(s, name, n, (library "swarm/places".find_missing(n, place)))
-      r[#r + 1] = services[1] and { name = name, services = services, labels = held,
+      r[#r + 1] = next(held) and { name = name, services = services, labels = held,
                                     text = lib.describe_held(s, name, held, services),
                                     command = swarm.label_command(not n.shared_host and n.host or shown_id, held) }
       for _, service in ipairs((select(2, lib.list_bound(s, name, place.node_id)))) do

@@ -295,11 +295,11 @@ local function run(ctx)
     s.quorum.held = unobserved(found.why)
     if s.quorum.voters == 0 then s.quorum.voters, s.quorum.needed = s.quorum.held, s.quorum.held end
   end
-  library "swarm/survivor_logs".read_all(ctx, s)
-  library "swarm/leftovers".read_all(ctx, s)
-  library "swarm/reach".read_all(ctx, s)
-  library "swarm/task_data".read_all(ctx, s)
-  if main then library "swarm/standalone".read_all(ctx, s, main.named_by[1]) end
+  ctx.all{ logs = function() library "swarm/survivor_logs".read_all(ctx, s) end,
+           leftovers = function() library "swarm/leftovers".read_all(ctx, s) end,
+           reach = function() library "swarm/reach".read_all(ctx, s) end,
+           tasks = function() library "swarm/task_data".read_all(ctx, s) end,
+           containers = main and function() library "swarm/standalone".read_all(ctx, s, main.named_by[1]) end }
   library "swarm/last_probe".set(s)
   return s
 end
@@ -467,6 +467,7 @@ return probe {
       volumes = evidence{ type = "list", of = text("name"), description = "those of the services' `volumes` that it has" },
       tasks = evidence{ type = "map", of = number("running tasks"), description = "by service, if no leader reports them" },
       tasks_of = evidence(text("ID of the swarm of these tasks, if the node has no record")),
+      facts = evidence{ type = "map", of = text("value"), description = "outside of a swarm: its values for constraints" },
       saved_tasks = evidence{ type = "list", of = text("path"), description = "the folders in which quorate has saved tasks" },
       failed_containers = library "swarm/standalone".schema,
       has_old_error = evidence(flag("the manager works, but still reports the state error. `local_state` is then active")),

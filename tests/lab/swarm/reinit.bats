@@ -5,6 +5,7 @@
 bats_require_minimum_version 1.5.0
 load ../scenario
 load ../journey
+load ../crash
 
 setup_file() { lab_claim "$QUORATE"; }
 teardown_file() { lab_close; }
@@ -91,11 +92,37 @@ settings_of() {
 	cp -a "$saved" "$desk/saved"
 	cat "$saved/README"
 	"$lab" ssh node1 "$(grep '^  docker ' "$saved/README")"
-	type_in "$(grep -o 'quorate run .*' "$saved/README")"
+	type_in "$(grep -oP '^  \Kquorate .*' "$saved/README" | sed 's/ plan / run /')"
 	exits "$screen" 0
 	diff <(echo "$wanted") <(settings_of rich)
 	docker_on node2 exec "$(docker_on node2 ps -qf name=rich)" cat /etc/key /etc/app.conf |
 		cmp - <(cat "$desk/key" - <<<'colour=blue')
 	docker_on node1 service scale -d shop_web=3
 	recovered 1
+}
+
+@test "tasks that cannot be saved keep running, and a restore from a plain archive survives a kill" {
+	open_shop 2 --workers 1
+	"$lab" stop node1
+	tar -C "$QUORATE_LAB/node1/data" -czf "$desk/plain.tgz" swarm
+	"$lab" start node1
+	until_ 60 stack_works
+	database=$(task_on node2 db)
+	start_anew
+	data=$QUORATE_LAB/node2/data
+	"$lab" ssh node2 "mount --rbind $data $data && mount -o remount,bind,ro $data"
+	quorate_as run run swarm/reset-node --input nodes=node2 --yes --store "sqlite:$desk/other.db"
+	exits run 1
+	names run Read-only copy=false
+	"$lab" ssh node2 "mount -o remount,bind,rw $data"
+
+	quorate_start killed run swarm/restore --input "file=$desk/plain.tgz" --yes \
+		--input "engine=$(engine_get node1 /version | jq -r .Version)"
+	once killed 120 says killed 'dissolve .*was copied'
+	slay killed all
+	quorate_end killed
+	quorate_as resumed resume last --yes
+	exits resumed 0
+	recovered 1
+	same "$database" task_on node2 db
 }

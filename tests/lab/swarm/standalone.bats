@@ -55,9 +55,10 @@ engine_process() { "$lab" ssh node2 pidof dockerd; }
 	done
 	same "$before" engine_process
 	echo '{ "log-opts": { "max-size": "10m" } }' >"$QUORATE_LAB/node2/etc/daemon.json"
+	quorate_as plan plan swarm/restart --input nodes=node2
+	names plan by-hand
+	names_not plan proxy state.swarm fail:
 	completes swarm/restart --input nodes=node2
-	names run by-hand
-	names_not run proxy 'swarm.' 'a condition'
 }
 
 @test "a restart that fails shows the fatal line of the engine" {

@@ -39,3 +39,22 @@ on() { "$lab" on node1 "$@"; }
 	exits run 0
 	on docker secret inspect kept
 }
+
+@test "a new engine refuses a setting that is also in /etc/default/docker, so it is not stopped" {
+	local before newer
+	newer=$("$root/tests/lab/engines" find 28) || skip 'engine 28 is not installed (make deps-lab)'
+	# The running engine keeps its program, as during an upgrade of the package.
+	on 'cat >/srv/dockerd && chmod +x /srv/dockerd && mount --bind /srv/dockerd /usr/sbin/dockerd' <<-END
+		#!/bin/sh
+		exec $(echo "${newer#* }"/usr/lib/*/ld-linux*) --library-path $(echo "${newer#* }"/usr/lib/*-linux-gnu) \\
+			${newer#* }/usr/sbin/dockerd "\$@"
+	END
+	before=$(on pidof dockerd)
+	on "mkdir -p /etc/docker; echo '{ \"debug\": true }' >/etc/docker/daemon.json"
+	diagnoses '!swarm.next_start'
+	on "echo '{ \"data-root\": \"/srv/engine\" }' >/etc/docker/daemon.json"
+	quorate_as run run swarm/restart --input nodes=node1 --yes
+	exits run 4
+	names run data-root
+	same "$before" on pidof dockerd
+}

@@ -116,14 +116,23 @@ take_address() {
 	quorate_as run run swarm/recover-quorum --input survivor=node1 --yes
 	exits run 4
 
-	# The new managers return during the wait that their silence has caused.
 	"$lab" stop node4 node5
 	same 30s planned_grace
-	quorate_start run run swarm/recover-quorum --yes
-	once run 120 says run ' grace '
-	"$lab" heal node1
-	"$lab" start node4 node5
-	quorate_end run
+	quorate_as run run swarm/recover-quorum --yes
+	exits run 5
+	names run node4,node5
 	same 0 count eval '"$lab" changes node1 | grep /swarm/init'
-	until_ 60 same 1 count leaders
+}
+
+@test "a silent node that the leader lists at another address is not called lost" {
+	lab_up 4 --workers 1 --ssh
+	write_site node1 node2 node3 node4
+	"$lab" kill node3 node4
+	move_machine node3 "$net.23"
+	move_machine node4 "$net.24"
+	"$lab" start node3 node4
+	until_ 90 same 2 count nodes_of node1 'select(.Status | .State == "ready" and (.Addr | test("[.]2[34]$"))).ID'
+	quorate_as diagnosis diagnose -v
+	names diagnosis "ready at $net.23" "ready at $net.24"
+	names_not diagnosis 'plan swarm/replace-manager' 'plan swarm/clean-nodes'
 }
