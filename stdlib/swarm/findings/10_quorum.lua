@@ -230,6 +230,11 @@ findings.even_managers = finding {
 
 local function manager_port(s) return string.match((s.managers[s.leader or ""] or {}).addr or "", ":(%d+)$") or "2377" end
 
+local function advise_start(s, names)
+  local moved = find(names, function(name) return moves.advise_on_silent(s, name) end)
+  return moved and moves.advise_on_silent(s, moved) or "If you can, start " .. names_text(names)
+end
+
 -- A restart keeps the node's identity, and repairs most engines that have lost their connection.
 local function restart_advice(names)
   return "If the network works, restart " .. plural(#names, "the engine of ", "the engines of ") .. names_text(names) ..
@@ -380,9 +385,6 @@ findings.manager_unavailable = finding {
         r[#r + 1] = { what = "The leader cannot reach the manager " .. name .. ", although its machine runs",
                       evidence = list{ name .. " " .. lib.no_report(e), counts[1] },
                         advice = leaderless.access_advice(list{ name }) }
-      elseif not lib.is_available(m) and moves.advise_on_silent(s, name) then
-        r[#r + 1] = { what = "The manager " .. name .. " has another address", evidence = counts,
-                      advice = moves.advise_on_silent(s, name) }
       elseif id ~= s.leader and not lib.is_available(m) and not (e and e.answers) and not can_start(s, name) then
         silent[#silent + 1] = { name = name, text = name .. " is " .. lib.last_seen(s, m) }
       end
@@ -394,7 +396,7 @@ findings.manager_unavailable = finding {
       local what = plural(#silent, "The manager " .. names .. " is", "The managers " .. names .. " are") .. " not available"
       local unmask = #silent == 1 and startup.way_back_from_mask(silent[1].name, s.engines[silent[1].name])
       local unsafe = find(silent, function(x) return startup.danger(s, x.name) end)
-      local advice = unsafe and startup.danger(s, unsafe.name) or unmask or "If you can, start " .. names
+      local advice = unsafe and startup.danger(s, unsafe.name) or unmask or advise_start(s, map(silent, "name"))
       r[#r + 1] = repairs.with_replacement(s, { what = what, evidence = evidence, advice = advice })
     end
     return r
@@ -429,7 +431,7 @@ findings.worker_unavailable = finding {
     end
     if #silent > 0 then
       r[#r + 1] = { what = plural(#silent, "The worker ", "The workers ") .. names_text(silent) .. plural(#silent, " is", " are") .. " down",
-                    advice = "If you can, start " .. names_text(silent), fix = { runbook = "swarm/clean-nodes", inputs = { nodes = silent } } }
+                    advice = advise_start(s, silent), fix = { runbook = "swarm/clean-nodes", inputs = { nodes = silent } } }
     end
     if #cut > 0 then
       r[#r + 1] = { what = "The leader cannot reach " .. names_text(cut) .. ", although " .. plural(#cut, "its engine answers", "their engines answer") ..

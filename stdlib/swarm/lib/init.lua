@@ -174,7 +174,6 @@ end
 function lib.last_seen(s, record)
   local e = record.name and s.engines[record.name]
   local where = record.addr and record.addr ~= "" and "at " .. record.addr or "at an unknown address"
-  if record.seen_at then where = where .. ", but the leader lists it as READY at " .. record.seen_at end
   if not e then return where .. ". The site has no engine for it, so quorate never tried to reach it" end
   if e.refuses then return where .. ". Its engine " .. lib.no_report(e) end
   if not e.answers then return where .. ". It does not answer (" .. tostring(e.why) .. ")" end

@@ -89,16 +89,14 @@ function lib.describe_urls(s, names)
 end
 
 -- What to do if the engine `name` is silent, but the leader lists its node as ready at another address; otherwise nil. The
--- record of a worker has only its host name in common with the site then.
+-- record has only its host name in common with the site then.
 function lib.advise_on_silent(s, name)
   local e = s.engines[name]
   local n = e and not e.answers and find(s.nodes, function(n)
-    local is_own = n.name == name or not n.name and not n.shared_host and n.host == name
-    return is_own and n.state == "ready" and (n.seen_at or not n.name and n.addr) and
-      not address.same_host(n.seen_at or n.addr, e.site_address)
+    return not n.name and n.host == name and n.state == "ready" and n.addr and not address.same_host(n.addr, e.site_address)
   end)
-  return n and name .. " is not lost: the leader lists it as ready at " .. (n.seen_at or n.addr) .. ". Write this address " ..
-    "into the site file, also in its URL, and run quorate diagnose again" or nil
+  return n and "The leader lists a node " .. name .. " as ready at " .. n.addr .. ". If this is the same machine, write this " ..
+    "address into the site file, also in its URL, and run quorate diagnose again" or nil
 end
 
 function lib.describe(name, move) return name .. " is at " .. move.new .. ", but the swarm advertises it at " .. move.old end

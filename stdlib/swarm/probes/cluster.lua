@@ -123,8 +123,6 @@ local function read_nodes(names, engines, raw)
     nodes[n.ID] = { name = name_of(names, engines, n.ID, addresses), host = host, role = spec.Role, in_raft = m ~= nil,
                     state = status.State or "unknown", availability = spec.Availability or "active", labels = copy(spec.Labels or {}),
                     addr = addresses[n.ID], message = status.Message ~= "" and status.Message or nil }
-    local has_moved = status.State == "ready" and not names.ids[n.ID] and not address.same_host(status.Addr, addresses[n.ID])
-    nodes[n.ID].seen_at = has_moved and address.host(status.Addr) or nil
     if not nodes[n.ID].name then nodes[n.ID].version = n.Description and n.Description.Engine and
       n.Description.Engine.EngineVersion end
   end
@@ -347,7 +345,6 @@ local one_swarm = {
     last_services = evidence{ type = "list", of = text("service"), description = "services whose tasks ran on the node before it went down" },
     ghost = moving(flag("the machine of this record has another node ID now, or is in no swarm")),
     is_wiped = evidence(flag("the manager had certainly lost its state when this process forced the cluster")),
-    seen_at = evidence(text("the other address from which a silent node is connected to the leader")),
     why = evidence(text("why the record is a ghost")) },
     "the records, by ID; empty without a quorum"),
   places = places.schema,

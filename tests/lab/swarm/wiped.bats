@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # shellcheck disable=SC2154
-# A recovery skips its waits only if no election can succeed. Each test but the first makes an assumption of this count false.
+# A recovery skips its waits only if no election can succeed. The tests make each assumption of this count false.
 
 bats_require_minimum_version 1.5.0
 load ../scenario
@@ -125,14 +125,16 @@ take_address() {
 }
 
 @test "a silent node that the leader lists at another address is not called lost" {
-	lab_up 4 --workers 1 --ssh
-	write_site node1 node2 node3 node4
-	"$lab" kill node3 node4
+	lab_up 3 --workers 2 --ssh
+	write_site node1 node2 node3
+	docker_on node3 swarm leave
+	"$lab" kill node2 node3
+	move_machine node2 "$net.22"
 	move_machine node3 "$net.23"
-	move_machine node4 "$net.24"
-	"$lab" start node3 node4
-	until_ 90 same 2 count nodes_of node1 'select(.Status | .State == "ready" and (.Addr | test("[.]2[34]$"))).ID'
+	"$lab" start node2 node3
+	docker_on node3 swarm join --token "$(docker_on node1 swarm join-token -q worker)" "$net.1:2377"
+	until_ 90 same 2 count nodes_of node1 'select(.Status | .State == "ready" and (.Addr | test("[.]2[23]$"))).ID'
+	until_ 60 same 1 count nodes_of node1 'select(.Status.State == "down").ID'
 	quorate_as diagnosis diagnose -v
-	names diagnosis "ready at $net.23" "ready at $net.24"
-	names_not diagnosis 'plan swarm/replace-manager' 'plan swarm/clean-nodes'
+	names diagnosis "ready at $net.22" "ready at $net.23"
 }
