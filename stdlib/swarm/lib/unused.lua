@@ -3,8 +3,9 @@
 local address, swarm_lib = library "common/address", library "swarm"
 local lib = {}
 
+-- After a predicted recovery, quorate knows neither the ID nor the services.
 function lib.is_unused(s)
-  local services = swarm.has_quorum(s) and not s.split and not s.others and seen(s, "services")
+  local services = swarm.has_quorum(s) and s.cluster.id and not s.split and not s.others and seen(s, "services")
   return services and next(services) == nil or false
 end
 
