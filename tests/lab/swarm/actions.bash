@@ -30,11 +30,12 @@ to_run() {
 	done | grep -vE "^($(left_to_runbooks | paste -sd '|'))( |$)" | sort
 }
 
-# These calls need a fault that only their runbooks prepare. The tours run these runbooks.
+# These calls need a fault that only their runbooks prepare. The tours, reinit.bats and standalone.bats run these runbooks.
 left_to_runbooks() {
 	printf '%s\n' {ucp,dtr}.copy_volumes etcd.read_log_end \
 		swarm.{add_labels,check_unlock_key,forget_place,forward_addresses,remove_leftovers,repair_engine,restart_engine} \
-		'swarm.force_new_cluster with '{keep_last_changes,key_file} 'swarm.leave with '{copy,rejoin} \
+		swarm.{dissolve,start_container} 'swarm.unpack with '{lose_tasks,may_be_older} \
+		'swarm.force_new_cluster with '{keep_last_changes,key_file} 'swarm.leave with '{copy,lose_tasks,rejoin} \
 		'swarm.remove_node with place' 'swarm.demote with rejoin' \
 		'swarm.start_engine with old_address' 'swarm.unpack with '{data_path_addr,made,old_address} \
 		'swarm.demote fewest' # it needs one of two optional inputs

@@ -126,3 +126,17 @@ settings_of() {
 	recovered 1
 	same "$database" task_on node2 db
 }
+
+@test "the operator can do without the saved tasks" {
+	open_shop 2 --workers 1
+	completes swarm/backup --input "file=$desk/night.tgz" --input outage=true --accept-risk swarm.held_quorum
+	create_service late --constraint node.hostname==node2 lab/sleep
+	until_ 60 same node2 containers late
+	start_anew
+	completes swarm/restore --input "file=$desk/night.tgz" --input save_tasks=false
+	start_anew
+	quorate_as plan plan swarm/reset-node --input nodes=node2 --input copy=false
+	names plan LOSES shop_db
+	completes swarm/reset-node --input nodes=node2 --input copy=false
+	same "" find "$QUORATE_LAB/node2/data" -maxdepth 1 -name 'swarm.quorate-tasks-*'
+}
