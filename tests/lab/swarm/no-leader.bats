@@ -40,6 +40,9 @@ mute_raft() {
 	done
 }
 
+# The newest Raft log decides which manager stays.
+managers_that_left() { for node in node1 node2 node3; do ! has_left "$node" || echo "$node"; done; }
+
 @test "a swarm whose leader keeps changing is not healthy, although all nodes are ready" {
 	replace_leader
 	replace_leader
@@ -65,7 +68,7 @@ mute_raft() {
 	quorate_as diagnose diagnose
 	says diagnose 'quorate plan swarm/rebuild'
 	quorate_start rebuild run swarm/rebuild --yes
-	until_ 400 has_left node3 # each look at a majority without a leader takes 25 s
+	until_ 400 same 2 count managers_that_left # each look at a majority without a leader takes 25 s
 	mute_raft -D
 	quorate_end rebuild
 	exits rebuild 0
