@@ -51,10 +51,10 @@ faults:
     remedy: Enlarge or repair the disk. Never delete files in pg_wal.
   - if: value.lost_tablespace and list{ value.lost_tablespace }
     message: >-
-      a tablespace has no files. Mount its disk. If they are lost, stop this server, and run
-      postgresql/restore, or postgresql/rejoin for a replica. Its folder
-    causes: The disk is not mounted, or was replaced.
-    remedy: Mount the disk. If the tablespace has only temporary files, create it again.
+      a tablespace has no files that postgres can read. Mount its disk, and check its owner. If they
+      are lost, read the plan of postgresql/restore, or postgresql/rejoin for a replica. Its folder
+    causes: The disk is not mounted or was replaced, or the folder has another owner.
+    remedy: Mount the disk, or give the folder to postgres.
   - if: postgresql.connection_trouble(value)
     message: the server has no connection left for clients
     causes: A client leaks connections, or many sessions wait for one lock.

@@ -132,6 +132,11 @@ local function list_gaps(plan, report)
     gaps[#gaps + 1] = gap and gap .. "."
     gaps[#gaps + 1] = plan.silence and plan.silence .. ", which can have newer WAL."
   end
+  local missing_mount = (report.missing_mounts or {})[1]
+  gaps[#gaps + 1] = missing_mount and "The disk " .. missing_mount .. " is not mounted, and can have WAL that the archive " ..
+    "lacks. Mount it, and start a new run."
+  gaps[#gaps + 1] = report.search_error and "quorate could not search the archive for later commits: " ..
+    without_period(text.without_credentials(report.search_error)) .. "."
   gaps[#gaps + 1] = report.abandoned_timeline and "The target " .. plan.target.text .. " lies on timeline " ..
     report.abandoned_timeline .. ", which a restore or a failover has abandoned. For the data of that time, start a new run " ..
     "with --input timeline=" .. report.abandoned_timeline .. "."
@@ -149,6 +154,12 @@ local function list_gaps(plan, report)
   return gaps
 end
 
+local function describe_former_wal(report)
+  if not report.former_wal then return "" end
+  return " The backup's server had its pg_wal in " .. report.former_wal .. ". The copy has read " .. report.from_disk ..
+    text.plural(report.from_disk, " file", " files") .. " from there."
+end
+
 m.describe_side = func {
   summary = "describe_side(plan, report[, production, run_id]) → { summary, check, check_passed, gap, reach, lacking }",
   description = "The arguments are from scripts/side/report.sh and scripts/restore/read-objects.sh. `lacking` names the " ..
@@ -158,7 +169,7 @@ m.describe_side = func {
     local reached = plan.purpose == "test" and "the restore point of this run" or describe_reach(report)
     return {
       summary = "The backup " .. plan.backup.label .. " (" .. plan.size .. ", " .. plan.age .. " old) has reached " ..
-        reached .. ". This took " .. text.span(report.seconds) .. ".",
+        reached .. ". This took " .. text.span(report.seconds) .. "." .. describe_former_wal(report),
       check = describe_check(plan, report), check_passed = report.check == "true" and not (report.unusable or {})[1],
       gap = gaps[1] and table.concat(gaps, " "),
       lacking = lacking[1] and text.plural(#lacking, "the database ", "the databases ") .. text.names(lacking, 20),

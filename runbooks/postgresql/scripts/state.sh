@@ -74,7 +74,7 @@ if [ "$answer" ]; then
   case $others in *'"listen_addresses" : ['*) add_sockets "$port" ;; esac
   for link in "$data"/pg_tblspc/[1-9]*; do
     set -- "$link"/PG_*
-    [ ! -L "$link" ] || [ -e "$1" ] || { add_text lost_tablespace "$(readlink "$link")"; break; }
+    [ ! -L "$link" ] || [ -e "$1" ] || has_no_tables "${link##*/}" || { add_text lost_tablespace "$(readlink "$link")"; break; }
   done
   add "$others, $health, \"position\": ${position:-null}"
   report 0

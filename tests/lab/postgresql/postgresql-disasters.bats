@@ -129,6 +129,20 @@ create_shop() {
 	same 9MB sql node1 'show work_mem'
 }
 
+@test "a chosen file of the backup is kept if the operator changes the file of the member instead" {
+	use_plain_backups
+	configure node1 "shared_preload_libraries = 'missing_module'"
+	take_backup one
+	archive_rows one
+	replace_server
+	restore 1 '--discard node1' missing_module
+	configure node1 "work_mem = '9MB'"
+	type_in 'quorate resume last --retry --yes'
+	same 200 count_entries
+	same 9MB sql node1 'show work_mem'
+	on node1 "grep -q missing_module $data.settings-*/postgresql.auto.conf.unused"
+}
+
 @test "a restore that gives up commits leaves each subscription disabled, and names what it loses" {
 	use_plain_backups
 	publish() { as_postgres node1 "$bin/psql -h /tmp -p 5499 -Xqc '$1'"; }
@@ -186,7 +200,10 @@ create_shop() {
 	put node1 three
 	crash node1
 	on node1 "systemctl stop $unit; find $data -mindepth 1 -delete; cp /etc/shop.conf /etc/pgbackrest.conf"
-	restore 0 '--discard node1'
+	on node1 'mv /srv/disk /srv/device; install -d -o postgres /srv/disk/pg_wal; echo /srv/device /srv/disk none bind >>/etc/fstab'
+	restore 5 '--discard node1' '/srv/disk is not mounted'
+	on node1 'rm -r /srv/disk; mv /srv/device /srv/disk; sed -i "\$d" /etc/fstab'
+	restore 0 '--discard node1' 'pg_wal in /srv/disk/pg_wal'
 	same 400 count_entries
 	same /srv/disk/pg_wal on node1 readlink "$data/pg_wal"
 }
@@ -204,13 +221,22 @@ create_shop() {
 	crash node1
 	on node1 "systemctl stop $unit; find $data -mindepth 1 -delete"
 	restore 5 '--input timeline=2 --discard node1' 'Timeline 1 has a later commit' '--input timeline=1'
+	newest=$(on node1 "ls /srv/wal | grep -xE '00000001.{16}' | tail -n 1")
+	on node1 "echo \"restore_command = 'test %f != $newest || exit 126; cp /srv/wal/%f %p'\" >>$config/postgresql.conf"
+	restore 5 '--input timeline=2 --discard node1' 'could not search the archive'
+	on node1 "sed -i '\$d' $config/postgresql.conf"
 	restore 0 '--input timeline=1 --discard node1'
 	same 600 count_entries
 }
 
 @test "a lost tablespace is a fault, and the restore asks before it moves the files to the disk of the data" {
 	each 'install -d /srv/disk; install -d -o postgres /srv/disk/tables'
-	sql node1 "create tablespace fast location '/srv/disk/tables'; alter table entries set tablespace fast"
+	sql node1 "create tablespace fast location '/srv/disk/tables'"
+	on node1 'mv /srv/disk/tables /srv/disk/away'
+	type_in 'quorate diagnose'
+	names_not "$screen" tablespace
+	on node1 'mv /srv/disk/away /srv/disk/tables'
+	sql node1 'alter table entries set tablespace fast'
 	use_plain_backups
 	take_backup one -Ft
 	put node1 one

@@ -178,3 +178,13 @@ select 'connect_timeout=3 ' || current_setting('primary_conninfo')
 IDENTIFY_SYSTEM;
 SQL
 }
+
+# has_no_tables OID: whether each database confirms that it has no lasting table or index in this tablespace. Such a tablespace
+# is often on a disk that each boot clears.
+has_no_tables() (
+  databases=$("$bin/psql" -XAtqw -c 'select datname from pg_database where datallowconn' 2>/dev/null) || exit
+  printf '%s\n' "$databases" | while IFS= read -r database; do
+    [ "$(PGDATABASE=$database "$bin/psql" -XAtqw 2>/dev/null -c "select exists (select from pg_database where dattablespace = $1)
+      or exists (select from pg_class where reltablespace = $1 and relpersistence <> 't')")" = f ] || exit 1
+  done
+)

@@ -17,17 +17,12 @@ queue_new_files() (
   done
 )
 
-# can_receive FOLDER PART: whether a rename can move the files of the part there.
-can_receive() {
-  [ "$1" ] && { [ -w "$1" ] || mkdir -m 700 "$1" 2>/dev/null; } && [ "$(stat -L -c %d "$1")" = "$(stat -c %d "$2")" ]
-}
-
 # Prints a line "LINK FOLDER" for each link of the copy. If production's folder is lost, the files stay on the disk of the data.
 choose_folders() {
   for link in $(cd "$data" && find pg_wal pg_tblspc -maxdepth 1 -type l); do
     part=$(realpath "$data/$link")
     folder=$(awk -F '\t' -v part="$part" '$1 == part { print $2 }' "$side/folders")
-    if can_receive "$folder" "$part"; then
+    if [ "$folder" ] && can_fill "$folder" "$part" && { [ -d "$folder" ] || mkdir -m 700 "$folder"; }; then
       echo "$link $folder"
     elif [ "$link" = pg_wal ]; then
       echo "postgres cannot write $folder, so pg_wal will be a folder in $PGDATA." >&2

@@ -23,7 +23,10 @@ require_fence
 kept=$(place "$PGDATA" "settings-$RUN") replaced=''
 create_private_folder "$kept"
 cp -a "$backup_set/." "$kept"
-for name in $setting_files; do [ ! -e "$taken/$name" ] || take_file; done
+for name in $setting_files; do
+  [ ! -e "$side/$name.unused" ] || cp -p "$side/$name.unused" "$kept"
+  [ ! -e "$taken/$name" ] || take_file
+done
 list_entries "$backup_set" | while IFS= read -r name; do
   case " $setting_files " in *" $name "*) continue ;; esac
   [ -e "$PGDATA/$name" ] || { rm -rf "$kept/.part"; cp -a "$kept/$name" "$kept/.part"; mv -T "$kept/.part" "$PGDATA/$name"; }

@@ -55,7 +55,8 @@ print_for_member() {
   grep -siE "^[[:space:]]*($machine_settings|restore_command)[[:space:]=]" "$2" || true
   # An included file of the backup would win against a default of the member.
   [ "${1##*/}" != postgresql.conf ] || for own in port unix_socket_directories; do
-    printf "%s = '%s'\n" "$own" "$(read_setting "$own")"
+    own_value=$(read_setting "$own") || fail "quorate cannot read the setting $own in $CONFIG. Correct it, and try again"
+    printf "%s = '%s'\n" "$own" "$own_value"
   done
 }
 
@@ -185,8 +186,11 @@ export LC_ALL=C
 # Since the last attempt, the operator can have corrected the chosen files, or those of the member.
 [ -d "$taken" ] || choose_files
 for name in $setting_files; do
-  if [ -e "$taken/$name" ] && is_untouched "$name" "$(cat "$taken/$name.path")"; then touch "$taken/$name.path"
-  else rm -f "$taken/$name" "$taken/$name.path"; fi
+  if [ -e "$taken/$name" ] && ! is_untouched "$name" "$(cat "$taken/$name.path")"; then
+    echo "The member keeps its $name, because it has changed. The file that quorate had chosen stays as $name.unused." >&2
+    mv "$taken/$name" "$side/$name.unused"
+  fi
+  if [ -e "$taken/$name" ]; then touch "$taken/$name.path"; else rm -f "$taken/$name.path"; fi
 done
 stop_trial
 trap stop_trial EXIT

@@ -27,6 +27,9 @@ require_room() {
       "A fifth of the disk of a running server stays free. $IF_FULL"
 }
 
+# The operator can have mounted it since.
+has_missed_disk() { [ -s "$side/misplaced" ] || { [ -e "$side/former-wal" ] && [ ! -e "$side/adopted-wal" ]; }; }
+
 has_fetched() { ! is_alive "$fetcher"; }
 print_progress() { echo "Fetched $(($(measure_kib) / 1024)) of about $((BACKUP_KIB / 1024)) MB."; }
 
@@ -80,7 +83,7 @@ load_source
 [ "$tool" ] || fail "quorate no longer finds pgBackRest in the member's archive_command"
 if [ -d "$side" ]; then
   lock_side
-  if [ "$TARGET_TYPE" != name ] && grep -qsxF "$key" "$side/fetched" && [ ! -s "$side/misplaced" ]; then
+  if [ "$TARGET_TYPE" != name ] && grep -qsxF "$key" "$side/fetched" && ! has_missed_disk; then
     echo "The side copy in $side has this backup already."
     exit 0
   fi

@@ -13,6 +13,10 @@ add_text data "$data"
 add_text socket "$(cat "$side/socket")"
 add_objects ask_side
 [ "$SIDE_FOLDER" ] || add_lines misplaced "$(list_misplaced | tee "$side/misplaced")"
+if IFS= read -r former_wal 2>/dev/null <"$side/former-wal"; then
+  add_text former_wal "$former_wal"
+  add_lines missing_mounts "$(find_missing_mount "$former_wal")"
+fi
 
 # psql would read a name with "=" as a connection string, and a query with a backslash as its own command.
 check=$({ PGDATABASE=$DATABASE ask_side -v VERBOSITY=terse -c "/**/ $CHECK" 2>"$side/check" || echo quorate-error; } | awk '

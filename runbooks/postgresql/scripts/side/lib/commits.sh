@@ -3,10 +3,17 @@
 # replayed all other records of this transaction, and those of DROP DATABASE have deleted the files (dbase_redo in dbcommands.c).
 # So the feeder reads ahead, and the last commit before the time becomes the target.
 
+# search_archive NAME PATH: like fetch_wal. A search that has met an error proves no end of the WAL, so the error is kept.
+search_archive() {
+  search_error=$(fetch_wal "$1" "$2") && return
+  [ $? = 1 ] || printf '%s\n' "${search_error:-it has failed for $1}" >"$side/search-error"
+  return 1
+}
+
 # provide_file POSITION: puts this WAL file into $side/ahead. pg_waldump reads one timeline, so it gets the name of `timeline`.
 provide_file() (
   name=$(name_file "$1") copy=$(segment "$1")
-  [ ! -e "$side/ahead/$copy" ] && ! fetch_wal "$name" "../ahead/$copy" >/dev/null || exit 0
+  [ ! -e "$side/ahead/$copy" ] && ! search_archive "$name" "../ahead/$copy" || exit 0
   rm -f "$side/ahead/$copy" # a restore_command with > leaves an empty file
   is_on_disk "$name" || file=$data/pg_wal/$name
   [ -e "$file" ] && ln -sf "$file" "$side/ahead/$copy"

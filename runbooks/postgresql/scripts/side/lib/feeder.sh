@@ -92,6 +92,6 @@ find_later_file() (
   fi
   for distance in $(seq 16) 24 32 48 64 128 256 512 1024 4096; do
     name=$(name_file $((start + distance * size)))
-    if fetch_wal "$name" ../probe >/dev/null; then rm -f "$side/probe"; echo "$name"; exit; fi
+    if search_archive "$name" ../probe; then rm -f "$side/probe"; echo "$name"; exit; fi
   done
 )

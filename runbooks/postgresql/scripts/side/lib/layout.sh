@@ -60,8 +60,10 @@ find_location() { [ -z "${PGDATA-}" ] || list_folders "$PGDATA" | sed -n "s,^$1 
 # adopt_wal_folder FOLDER: the backup's server had its pg_wal there. The link is lost with a data folder, but that disk can
 # have commits that the archive lacks. A member that has this database knows its own folder better.
 adopt_wal_folder() {
-  [ -z "$SIDE_FOLDER" ] && [ -w "$1" ] && [ -z "$(find_location pg_wal)" ] || return 0
+  [ -z "$SIDE_FOLDER" ] && [ "$1" ] && [ -z "$(find_location pg_wal)" ] || return 0
   [ "$(read_wal_system "$PGDATA/pg_wal")" != "$SYSTEM" ] && ! has_server_with "$1" || return 0
+  echo "$1" >"$side/former-wal"
+  [ -w "$1" ] && [ -z "$(find_missing_mount "$1")" ] || return 0
   case $(read_wal_system "$1") in '' | "$SYSTEM") echo "$1" >"$side/adopted-wal" ;; esac
 }
 read_wal_system() { set -- "$1/$(list_segments "$1" | head -n 1)"; [ ! -f "$1" ] || read_header "$1" 24; }
@@ -69,12 +71,23 @@ read_wal_system() { set -- "$1/$(list_segments "$1" | head -n 1)"; [ ! -f "$1" ]
 has_server_with() { for pid in $(list_servers); do [ ! "/proc/$pid/cwd/pg_wal" -ef "$1" ] || return 0; done; false; }
 find_member_wal() { cat "$side/adopted-wal" 2>/dev/null || echo "${PGDATA-}/pg_wal"; }
 
-can_fill() { if [ -e "$1" ]; then [ -w "$1" ]; else [ -w "${1%/*}/" ]; fi; }
+# find_missing_mount FOLDER: prints the mount point of a disk that has this folder according to fstab, and is not mounted.
+find_missing_mount() {
+  findmnt --fstab --list --noheadings --output TARGET 2>/dev/null | while IFS= read -r point; do
+    case $1/ in "${point%/}"/*) [ "$point" = / ] || mountpoint -q "$point" || { echo "$point"; break; } ;; esac
+  done
+}
+
+# can_fill FOLDER [PART]: whether postgres can write or create the folder, and a rename can move the files of the part there.
+can_fill() {
+  [ -e "$1" ] || set -- "${1%/*}/" "${2-}"
+  [ -w "$1" ] && { [ -z "${2-}" ] || [ "$(stat -L -c %d "$1")" = "$(stat -c %d "$2")" ]; }
+}
 
 # Prints the folders of production into which postgres cannot move their parts.
 list_misplaced() {
   while IFS=$tab read -r part location; do
-    [ -z "$location" ] || can_fill "$location" || echo "$location"
+    [ -z "$location" ] || can_fill "$location" "$part" || echo "$location"
   done <"$side/folders"
 }
 

@@ -120,7 +120,9 @@ watch() {
     if redirect_tablespace || [ "$(print_limits)" != "$(cat "$side/limits")" ]; then exit 75; fi
   fi
   link_parts visible
+  rm -f "$side/search-error"
   add_outcome
+  add_search_error
   add "\"seconds\": $(($(cat "$side/seconds") + $(date +%s) - $1)), \"from_disk\": $(sort -u "$side/from-disk" | wc -l)"
   printf '%s\n' "$facts" >"$side/result"
   echo "{$facts}"
@@ -154,6 +156,11 @@ END
     add_text error "$({ grep -E '(FATAL|PANIC):  ' "$side/log" | grep -v 'the database system is' || tail -n 1 "$side/log"; } |
       sed 's/^[^]]*\] //; q')"
   fi
+}
+
+add_search_error() {
+  reason=$(cat "$side/search-error" 2>/dev/null) || [ "$tool" != plain ] || [ -z "$BRANCHES${RIVALS-}" ] || check_archive
+  [ -z "$reason" ] || add_text search_error "$(printf %.400s "$reason")"
 }
 
 # A repeated step leaves a copy alone that waits at its target.
