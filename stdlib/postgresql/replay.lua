@@ -132,9 +132,8 @@ local function list_gaps(plan, report)
     gaps[#gaps + 1] = gap and gap .. "."
     gaps[#gaps + 1] = plan.silence and plan.silence .. ", which can have newer WAL."
   end
-  local missing_mount = (report.missing_mounts or {})[1]
-  gaps[#gaps + 1] = missing_mount and "The disk " .. missing_mount .. " is not mounted, and can have WAL that the archive " ..
-    "lacks. Mount it, and start a new run."
+  local hidden = (report.hidden_wal or {})[1]
+  gaps[#gaps + 1] = hidden and hidden .. ", and can have WAL that the archive lacks. Correct this, and start a new run."
   gaps[#gaps + 1] = report.search_error and "quorate could not search the archive for later commits: " ..
     without_period(text.without_credentials(report.search_error)) .. "."
   gaps[#gaps + 1] = report.abandoned_timeline and "The target " .. plan.target.text .. " lies on timeline " ..

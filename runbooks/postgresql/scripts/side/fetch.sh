@@ -28,7 +28,11 @@ require_room() {
 }
 
 # The operator can have mounted it since.
-has_missed_disk() { [ -s "$side/misplaced" ] || { [ -e "$side/former-wal" ] && [ ! -e "$side/adopted-wal" ]; }; }
+has_missed_disk() {
+  [ ! -s "$side/misplaced" ] || return 0
+  [ ! -e "$side/adopted-wal" ] && IFS= read -r former 2>/dev/null <"$side/former-wal" &&
+    [ "$(read_wal_system "$former")" = "$SYSTEM" ]
+}
 
 has_fetched() { ! is_alive "$fetcher"; }
 print_progress() { echo "Fetched $(($(measure_kib) / 1024)) of about $((BACKUP_KIB / 1024)) MB."; }

@@ -15,7 +15,7 @@ add_objects ask_side
 [ "$SIDE_FOLDER" ] || add_lines misplaced "$(list_misplaced | tee "$side/misplaced")"
 if IFS= read -r former_wal 2>/dev/null <"$side/former-wal"; then
   add_text former_wal "$former_wal"
-  add_lines missing_mounts "$(find_missing_mount "$former_wal")"
+  add_lines hidden_wal "$(tail -n 1 "$side/hidden-wal")"
 fi
 
 # psql would read a name with "=" as a connection string, and a query with a backslash as its own command.

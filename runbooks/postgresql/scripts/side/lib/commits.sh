@@ -45,7 +45,7 @@ judge_file() {
 begin_reading_ahead() {
   scanned='' last_commit='' reads_ahead=false
   [ "$TARGET_TYPE" != time ] || [ -e "$side/target" ] || reads_ahead=true
-  rm -rf "$side/ahead"
+  rm -rf "$side/ahead" "$side/search-error"
   mkdir "$side/ahead"
 }
 

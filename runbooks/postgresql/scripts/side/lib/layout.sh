@@ -63,7 +63,8 @@ adopt_wal_folder() {
   [ -z "$SIDE_FOLDER" ] && [ "$1" ] && [ -z "$(find_location pg_wal)" ] || return 0
   [ "$(read_wal_system "$PGDATA/pg_wal")" != "$SYSTEM" ] && ! has_server_with "$1" || return 0
   echo "$1" >"$side/former-wal"
-  [ -w "$1" ] && [ -z "$(find_missing_mount "$1")" ] || return 0
+  explain_hidden_wal "$1" >"$side/hidden-wal"
+  [ -w "$1" ] && [ ! -s "$side/hidden-wal" ] || return 0
   case $(read_wal_system "$1") in '' | "$SYSTEM") echo "$1" >"$side/adopted-wal" ;; esac
 }
 read_wal_system() { set -- "$1/$(list_segments "$1" | head -n 1)"; [ ! -f "$1" ] || read_header "$1" 24; }
@@ -71,10 +72,11 @@ read_wal_system() { set -- "$1/$(list_segments "$1" | head -n 1)"; [ ! -f "$1" ]
 has_server_with() { for pid in $(list_servers); do [ ! "/proc/$pid/cwd/pg_wal" -ef "$1" ] || return 0; done; false; }
 find_member_wal() { cat "$side/adopted-wal" 2>/dev/null || echo "${PGDATA-}/pg_wal"; }
 
-# find_missing_mount FOLDER: prints the mount point of a disk that has this folder according to fstab, and is not mounted.
-find_missing_mount() {
+# explain_hidden_wal FOLDER: prints why this folder can have WAL that the copy does not get.
+explain_hidden_wal() {
+  [ ! -e "$1" ] || [ -w "$1" ] || echo "$1 does not belong to postgres"
   findmnt --fstab --list --noheadings --output TARGET 2>/dev/null | while IFS= read -r point; do
-    case $1/ in "${point%/}"/*) [ "$point" = / ] || mountpoint -q "$point" || { echo "$point"; break; } ;; esac
+    case $1/ in "${point%/}"/*) [ "$point" = / ] || mountpoint -q "$point" || echo "The disk $point is not mounted" ;; esac
   done
 }
 

@@ -120,7 +120,6 @@ watch() {
     if redirect_tablespace || [ "$(print_limits)" != "$(cat "$side/limits")" ]; then exit 75; fi
   fi
   link_parts visible
-  rm -f "$side/search-error"
   add_outcome
   add_search_error
   add "\"seconds\": $(($(cat "$side/seconds") + $(date +%s) - $1)), \"from_disk\": $(sort -u "$side/from-disk" | wc -l)"
