@@ -255,6 +255,7 @@ deps-test: deps
 deps-lab: deps-test
 	@.ci/install --no-services 'For the lab' $$(tests/lab/lab deps)
 	@tests/lab/engines prepare
+	@tests/lab/compose >/dev/null || true
 
 # --- the demonstration ---------------------------------------------------------------------------------------------
 
@@ -404,7 +405,11 @@ bench: $(BIN) $(BENCH)
 	@tests/bench/run $(BIN) $(BENCH)
 	@$(if $(filter-out ssh,$(T)),:,$(MAKE) bench-ssh)
 
-.PHONY: bench-ssh bench-live bench-switchover bench-restore bench-recovery
+.PHONY: bench-ssh bench-live bench-switchover bench-restore bench-recovery bench-app
+bench-app: $(BIN) deps-lab
+	@.ci/install 'To measure memory' time
+	@tests/bench/app $(BIN)
+
 bench-restore: $(BIN)
 	@.ci/install --no-services 'To compare with pgBackRest' postgresql pgbackrest time
 	@tests/bench/restore $(BIN)
@@ -541,6 +546,7 @@ define HELP
   make bench-switchover a switchover of PostgreSQL beside repmgr, on three lab hosts. It needs root
   make bench-recovery  recoveries of each system beside the bare commands of its manual; T=etcd selects one. It needs root
   make bench-restore   a restore of PostgreSQL beside pgBackRest's own commands, on a lab host. It needs root
+  make bench-app       a backup and a restore of an application beside restic's own commands. It needs root
   make bench-live      the time and the logins of check --live, for 100 hosts and 50 runbooks
   make picture         renew the picture of a report in README.md
   make objs            compile all sources without linking; DIRS="base value" limits the folders

@@ -167,7 +167,7 @@ const struct option_info option_infos[] = {
     {"inventory", 0, "FILE", OPT_FROM, KIND_TEXT, offsetof(struct options, inventory),
      "for 'new site': take the machines from the output of ansible-inventory --list. '-' is standard input"},
     {"example", 0, "NAME", OPT_FROM, KIND_TEXT, offsetof(struct options, example),
-     "for 'new site DIR': write a site for the shipped system etcd, postgresql or redis. rolling-restart is a site with its "
+     "for 'new site DIR': write a site for the shipped system app, etcd, postgresql or redis. rolling-restart is a site with its "
      "own runbook and tests"},
     {"update", 0, NULL, OPT_FROM | OPT_COVERAGE, KIND_FLAG, offsetof(struct options, update),
      "for 'new site': add the machines that the site file lacks, and keep everything else in the file. For 'test': write the "

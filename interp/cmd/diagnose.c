@@ -417,6 +417,14 @@ static void withdraw_retry(struct app *c, struct diagnosis *d) {
     u->command = suggest(c->arena, "show", u->id, NULL);
 }
 
+/* A cluster has its own backups. */
+static bool has_family(struct app *c, const struct diagnosis *d) {
+    for (const struct seen *s = d->seen.parts; s < d->seen.parts + d->seen.n; s++)
+        if (!s->part.cluster && diagnosis_has_part(d, s) && layer_exists(c->lib, s->part.name))
+            return true;
+    return false;
+}
+
 void diagnosis_complete(struct app *c, struct diagnosis *d) {
     struct arena *a = c->arena;
     struct val *unchecked = d->found.unchecked;
@@ -427,7 +435,7 @@ void diagnosis_complete(struct app *c, struct diagnosis *d) {
     else if (!d->anything)
         val_list_add(a, unchecked, val_str(a, "no family of the library applies here, and -v shows why. "
                                               "To describe your own cluster, see: quorate doc cluster"));
-    else if (c->site->src && !c->site->backups && !val_len(d->wrong) && !family_absence(c, "docker"))
+    else if (c->site->src && !c->site->backups && !val_len(d->wrong) && !family_absence(c, "docker") && has_family(c, d))
         val_list_add(a, unchecked, val_str(a, "to check the backups, add 'backups: { folder: DIR }' to the site"));
     if (!c->opt.ignore_run)
         d->run = unfinished_find(c);

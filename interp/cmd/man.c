@@ -47,7 +47,7 @@ static void add_main_page(struct arena *a, struct buf *b) {
     add_line(b, "", "quorate diagnose --site FILE");
     buf_adds(b, ".EE\n.RE\n.PP\nIf you have no site file, copy an example, or ask a Docker engine for its machines.\n"
                 ".PP\n.RS\n.EX\n");
-    add_line(b, "", "quorate new site DIR --example postgresql|redis|etcd\nquorate new site --from ssh://root@MANAGER");
+    add_line(b, "", "quorate new site DIR --example postgresql|redis|etcd|app\nquorate new site --from ssh://root@MANAGER");
     buf_adds(b, ".EE\n.RE\n.SH COMMANDS\n");
     for (enum command_group group = 0; group < command_groups; group++) {
         add_line(b, ".SS ", command_group_titles[group]);

@@ -47,7 +47,7 @@ const char *attest_untried_remedy(const struct site *s) {
 }
 
 static bool has_primary(const struct site_cluster *c) {
-    return !strcmp(val_get_str(c->description, "kind", ""), "primary");
+    return !strcmp(val_get_str(c->description, "kind", ""), "primary") && !c->is_solo;
 }
 
 bool attest_allows_return(const struct runbook *rb) {

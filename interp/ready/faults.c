@@ -45,12 +45,15 @@ static void check_fault(const struct layer *l, const struct val *fault) {
     struct checker *k = l->checker;
     const char *id = val_get_str(fault, "id", "fault");
     const struct val *states = val_get(fault, "states"), *problems = val_get(fault, "problems");
-    const struct val *unchecked = val_get(fault, "unchecked");
+    const struct val *unchecked = val_get(fault, "unchecked"), *warnings = val_get(fault, "warnings");
     struct row *row = report_add_row(&k->report,
                                      (struct row){.part = l->name, .id = id, .title = val_get_str(fault, "title", id)});
     progress_say(&k->progress, arena_printf(k->arena, "Planning for %s: %s", l->name, row->title));
     for (size_t i = 0; val_at(problems, i); i++)
         add_fault_problem(k, row, val_at(problems, i));
+    for (size_t i = 0; val_cstr(val_at(warnings, i)); i++)
+        row_add_remark(&k->report, row,
+                       (struct remark){.is_warning = true, .code = "fault", .before = val_cstr(val_at(warnings, i))}, NULL);
     for (size_t i = 0; val_cstr(val_at(unchecked, i)); i++)
         add_unchecked(k, row, "fault", "%s", val_cstr(val_at(unchecked, i)));
     row->lacks_facts = val_len(unchecked) || !val_at(states, 0);

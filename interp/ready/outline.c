@@ -332,7 +332,7 @@ static void note_promotions(struct outline *o) {
     const struct plan *p = o->prepared.plan;
     for (size_t i = 0; i < p->nlines; i++) {
         const char *member = val_get_str(p->lines[i].change, "promotes", NULL);
-        if (member && !val_get(o->row->promoted, member))
+        if (member && !p->lines[i].step->change->cluster->is_solo && !val_get(o->row->promoted, member))
             val_map_set(o->checker->arena, o->row->promoted, member, val_null());
     }
 }

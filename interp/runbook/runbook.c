@@ -3,6 +3,7 @@
 #include "base/sha256.h"
 #include "runbook/drill.h"
 #include "runbook/foreign.h"
+#include "runbook/site/clusters.h"
 #include "runbook/site/system.h"
 #include "value/file.h"
 #include "value/yaml.h"
@@ -256,6 +257,9 @@ static void read_whole(struct loading *ld, const struct val *doc, struct mark at
     read_state(ld, val_get(doc, "state"));
     if (!cluster_begin(ld, at))
         return;
+    /* A machine has many applications, and cron starts their backups at the same time. */
+    if (rb->lock && rb->cluster && rb->cluster->is_solo)
+        rb->lock = arena_printf(ld->arena, "%s.%.40s", rb->lock, rb->cluster->name);
     read_requires(ld, val_get(doc, "requires"));
     preconditions_load(ld, val_get(doc, "preconditions"));
     rb->root = arena_new_of(ld->arena, struct step);

@@ -8,7 +8,8 @@ events.member_returns = event {
   when = function(state)
     local attested = state.attested or {}
     local absent = members.names(state[name], function(m, member)
-      return m.role == "down" and not m.fenced and not attested[member]
+      local is_spare = state[name].is_solo and (members.is_empty(state[name], m) or library "clusters/memory".is_replaced(m))
+      return m.role == "down" and not m.fenced and not attested[member] and not is_spare
     end)
     return #absent > 0 and absent
   end,

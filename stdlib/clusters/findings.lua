@@ -2,7 +2,7 @@ local name = ...
 local members, leaderless, text = library "clusters/members", library "clusters/leaderless", library "common/text"
 local losses, memory, unread = library "clusters/losses", library "clusters/memory", library "clusters/unread"
 local risks, sides, start = library "clusters/risks", library "clusters/sides", library "clusters/start"
-local server_log, joins = library "clusters/server_log", library "clusters/joins"
+local server_log, joins, solo = library "clusters/server_log", library "clusters/joins", library "clusters/solo"
 local runbooks, fixes = leaderless.runbooks, leaderless.fixes
 local findings = {}
 
@@ -84,9 +84,10 @@ findings.healthy = capability {
   needs = { name },
   holds = function(state)
     local c = state[name]
-    local bad = members.names(c, function(m) return not members.works(m) end)
+    local bad = members.names(c, function(m) return not members.works(m) and not (c.is_solo and c.leader) end)
     if bad[1] then return false, members.describe(c, bad[1]) end
-    if c.faulty[1] then return false, c.faulty[1] .. ": " .. c.members[c.faulty[1]].faults[1].message end
+    local faulty = find(c.faulty, function(member) return not c.is_solo or member == c.leader end)
+    if faulty then return false, faulty .. ": " .. c.members[faulty].faults[1].message end
     local outage = members.describe_outage(c)
     return not outage, outage
   end,
@@ -107,6 +108,7 @@ findings.two_leaders = finding {
   when = function(state)
     local c = state[name]
     if #c.leading < 2 then return nil end
+    if c.is_solo then return solo.find_rival(c, name) end
     local fix = fixes(runbooks(c).resolve)
     local a, b = c.leading[1], c.leading[2]
     local split = #c.leading == 2 and members.describe_split(c, a, c.members[a], b, c.members[b])
@@ -185,6 +187,7 @@ findings.no_leader = finding {
   needs = { name },
   when = function(state)
     local c = state[name]
+    if c.is_solo then return solo.find_outage(c, name) end
     if c.leading[1] then return nil end
     local warnings = ""
     for _, member in ipairs(take(c.down, 12)) do
@@ -227,6 +230,7 @@ findings.replaced_leader = finding {
   when = function(state)
     local c = state[name]
     if not c.leader or not memory.is_replaced(c.members[c.leader]) then return nil end
+    if c.is_solo then return solo.find_rival(c, name) end
     local old = members.names(c, members.works)
     local later = members.names(c, function(m) return not members.works(m) and not memory.is_replaced(m) end)[1]
     local rejoins = later and fixes(runbooks(c).rejoin, { node = later })
@@ -260,6 +264,7 @@ findings.member_fault = finding {
   needs = { name },
   when = function(state)
     local c, by_message, found, unchecked = state[name], {}, list{}, list{}
+    if c.is_solo then return solo.find_fault(c, name) end
     for _, member in ipairs(sorted(keys(c.members))) do
       unchecked[#unchecked + 1] = c.members[member].unchecked
       -- The faults of a leader that has returned after its replacement would only distract from the second leader.
@@ -283,6 +288,7 @@ findings.member_fault = finding {
 
 -- Without exactly one leader, the findings above describe all members.
 local function each_member(c, role, advice)
+  if c.is_solo then return solo.list_unread(c, name, role) end
   return has_one_leader(c) and map(c[role], function(member)
     local can_rejoin = role ~= "unknown" and runbooks(c).rejoin ~= nil and not c.members[member].unreachable
     -- The leader is the measure for all members, so it appears once.
@@ -478,7 +484,7 @@ findings.no_reserve = finding {
     local c = state[name]
     local is_enough = c.kind == "majority" and #members.voters(c, members.works) > members.needed(c) or
       c.kind == "primary" and c.following[1] ~= nil
-    if not has_one_leader(c) or is_enough or members.is_single(c) or c.unknown[1] then return nil end
+    if not has_one_leader(c) or is_enough or members.is_single(c) or c.is_solo or c.unknown[1] then return nil end
     local why = c.kind == "primary" and "no member follows " .. c.leader or
       #members.voters(c, members.works) .. " of " .. members.size(c) .. " members work, and " ..
        members.needed(c) .. " are needed"

@@ -1,7 +1,7 @@
 local name = ...
 local members, checks, text = library "clusters/members", library "clusters/checks", library "common/text"
 local losses, memory, risks = library "clusters/losses", library "clusters/memory", library "clusters/risks"
-local backups = library "clusters/backups"
+local backups, solo = library "clusters/backups", library "clusters/solo"
 local functions = {}
 
 local remembered = { "fenced", "voter", "pending", "began_with", "memory", "may_lead", "keeps_leader", "restart",
@@ -81,8 +81,9 @@ functions.simulate = func {
   summary = "simulate(description, names) → a healthy cluster whose first member leads, for tests",
   call = function(description, names)
     local c = { kind = description.kind, runbooks = description.runbooks, members = {},
-                has_history = description.has_history, has_bounds = description.has_bounds }
-    for i, member in ipairs(names) do c.members[member] = { role = i == 1 and "leading" or "following", position = 1 } end
+                has_history = description.has_history, has_bounds = description.has_bounds, is_solo = description.is_solo }
+    local other = c.is_solo and { role = "down", position = 0 } or { role = "following", position = 1 }
+    for i, member in ipairs(names) do c.members[member] = i == 1 and { role = "leading", position = 1 } or copy(other) end
     return members.summarize(c)
   end,
 }
@@ -134,7 +135,7 @@ functions.loss_to_confirm = func {
   call = function(c, with)
     if not with.promotes or checks.is_switchover(c, with) or c.members[with.promotes].role == "leading" then return nil end
     if c.kind == "primary" and all(c.members, function(m) return m.fenced end) then return nil end -- as in a restore
-    return name .. " has no leader"
+    return name .. (c.is_solo and " runs nowhere" or " has no leader")
   end,
 }
 
@@ -176,6 +177,7 @@ local labels = { alone = "alone", down = "down", unknown = "unknown" }
 functions.picture = func {
   summary = "picture(cluster) → one line, such as \"db2 (leader), db3; down: db1\"",
   call = function(c)
+    if c.is_solo then return solo.picture(c) .. (c.is_discarded and ", with the restored data" or "") end
     local all, leaders = list{}, members.with_role(c, "leading")
     for _, member in ipairs(sorted(keys(c.members))) do
       local m = c.members[member]
@@ -199,7 +201,8 @@ functions.drawing = func {
     for i, member in ipairs(sorted(keys(c.members))) do
       local m = c.members[member]
       group.members[i] = { name = member, state = drawn[m.role][1], label = m.fenced and "fenced" or drawn[m.role][2] }
-      if m.position then notes[#notes + 1] = member .. " " .. members.position_text(m.position, c) end
+      if c.is_solo and m.role == "leading" then group.members[i] = { name = member, state = "up", label = "runs" } end
+      if m.position and not c.is_solo then notes[#notes + 1] = member .. " " .. members.position_text(m.position, c) end
     end
     if c.kind == "majority" then
       group.quorum = { available = #members.voters(c, members.works), voters = members.size(c), needed = members.needed(c) }

@@ -81,14 +81,14 @@ imagine.imagine_faults = func {
   call = function(state)
     local c, faults = state[name], list{}
     if c.unknown[1] then return nil, "the role of " .. c.unknown[1] .. " is unknown" end
-    if not c.leader then return nil, "it has no single leader now" end
+    if not c.leader then return nil, c.is_solo and "it does not run on one machine now" or "it has no single leader now" end
     local heirs = filter(c.following, function(member) return c.members[member].eligible ~= false end)
     local size = count(c.members)
     if c.following[1] then
       local names = c.kind == "primary" and c.following or members.names(c, members.works)
       faults[1] = fault(c, "member-down", c.kind == "primary" and "a follower stops" or "a member stops", names, stop)
     end
-    if c.kind == "primary" and size > 1 then
+    if c.kind == "primary" and size > 1 and not c.is_solo then
       faults[#faults + 1] = fault(c, "leader-lost", c.leader .. " is lost", heirs[1] and heirs or list{ c.leader },
         function(after, heir)
           put_ahead(after, heir)
@@ -105,11 +105,12 @@ imagine.imagine_faults = func {
       split.repair, split.may_be_refused = nil, true
       faults[#faults + 1] = split
     end
-    local all_lost = fault(c, "all-lost", "all are lost" .. describe_backup(c), list{ c.leader }, lose_all)
+    local title = c.is_solo and c.leader .. " is lost" or "all are lost"
+    local all_lost = fault(c, "all-lost", title .. describe_backup(c), list{ c.leader }, lose_all)
     if (sides.find_backup(c) or {}).is_on_members then
       all_lost.id, all_lost.title, all_lost.may_be_refused = "data-lost", "all data is lost" .. describe_backup(c), true
       faults[#faults + 1] = all_lost
-      all_lost = fault(c, "all-lost", "all are lost", list{ c.leader }, function(after) lose_all_but(after, nil) end)
+      all_lost = fault(c, "all-lost", title, list{ c.leader }, function(after) lose_all_but(after, nil) end)
     end
     -- diagnose suggests the runbook `repair`, which usually needs a member with data
     all_lost.may_be_refused = true

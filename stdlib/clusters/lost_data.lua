@@ -5,6 +5,8 @@ local findings = {}
 
 -- A server that has run since its backup can be empty on purpose.
 local function describe_loss(c, backup)
+  local origins = backup.origin and members.facts(c.members[c.leader]).origins
+  if origins then return not contains(origins, backup.origin) and " has other data than the newest backup" end
   local empty = backup.empty_database
   if empty then -- the reading can be older than a restore
     local function is_new(m) return (members.facts(m).database or empty) == empty or members.has_no_data(c, m) end
@@ -30,7 +32,8 @@ findings.lost_data = finding {
     return list{ {
       what = name .. ": " .. c.leader .. loss,
       evidence = list{ backup.evidence },
-      advice = "If its data folder is not mounted, stop the server, and mount the folder. Otherwise restore the backup.",
+      advice = backup.advice or
+        "If its data folder is not mounted, stop the server, and mount the folder. Otherwise restore the backup.",
       fix = not members.find_manager(c) and leaderless.fixes(backup.runbook) or nil,
     } }
   end,

@@ -1,6 +1,6 @@
 -- The capabilities of a swarm. A capability is a condition that runbooks can require (`requires`).
 
-local moves = library "swarm/moves"
+local applications, moves = library "swarm/applications", library "swarm/moves"
 local capabilities = {}
 
 -- Without a leader, quorate knows only the errors that the engines report.
@@ -32,6 +32,7 @@ capabilities.healthy = capability {
   needs = { "swarm" },
   holds = function(state)
     local s = state.swarm
+    if applications.explain_engines(state) then return nil, "the site has no swarm" end
     if s.split then return false, swarm.problem_summary(s) end
     if not seen(s.quorum, "held") then return false, without_leader(s) end
     local r, trouble = list{}, swarm.problem_summary(s)
@@ -56,6 +57,7 @@ capabilities.quorum = capability {
   needs = { "swarm" },
   holds = function(state)
     local s = state.swarm
+    if applications.explain_engines(state) then return nil, "the site has no swarm" end
     if s.split then return false, "the managers name two different leaders" end
     local why = swarm.quorum_problem(s)
     return why == "", why

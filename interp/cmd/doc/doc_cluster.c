@@ -57,7 +57,7 @@ void doc_cluster_keys(void) {
     doc_text("With `system`, a cluster needs only `members`. `quorate doc NAME` lists the settings and the runbooks of a system. "
              "Its runbooks read `cluster`, which is state.NAME with cluster.name and cluster.with. --cluster NAME chooses among "
              "several clusters. If `parse` gives `managed_by`, such as \"Sentinel\", quorate changes no roles.");
-    doc_text("To write a site: quorate new site DIR --example etcd|postgresql|redis");
+    doc_text("To write a site: quorate new site DIR --example app|etcd|postgresql|redis");
     doc_example("example", "interp/cmd/doc/doc_cluster.yaml");
 }
 

@@ -47,7 +47,8 @@ const struct field cluster_fields[] = {
     {"parallel", F_INT, false, "how many members are asked at the same time (default 16)", NULL, NULL},
     {"leads", F_EXPR, true, "whether the member leads. Reads stdout, stderr, body, status or value. A match is enough", NULL,
      NULL},
-    {"follows", F_EXPR, true, "whether the member follows a leader, and is connected to it now", NULL, NULL},
+    {"follows", F_EXPR, false, "whether the member follows a leader, and is connected to it now. Only a system of the kind "
+                               "primary can omit it: one member then runs, and the others are spare", NULL, NULL},
     {"down", F_EXPR, false, "whether the answer proves that the member does not run", NULL, NULL},
     {"position", F_EXPR, false, "how much data the member has: a number, a list such as {term, index}, or a map from "
                                 "texts to independent counters. For the GTID domain 1, write p[\"1\"], because p[1] makes a list",
@@ -165,6 +166,8 @@ static void check_evidence_keys(struct loading *ld, const struct val *v) {
     for (size_t i = 0; i < sizeof needs / sizeof *needs; i++)
         if (val_get(v, needs[i][0]) && !val_get(v, needs[i][1]))
             err_add(ld->err, val_pair(v, needs[i][0])->mark, "misplaced-key", "'%s' needs '%s'", needs[i][0], needs[i][1]);
+    if (!val_get(v, "follows") && (!ld->asked->system || strcmp(val_get_str(v, "kind", ""), "primary") != 0))
+        err_add(ld->err, v->mark, "missing-key", "%s needs the key 'follows'", ld->rb->name);
     if (val_get(v, "voters") && strcmp(val_get_str(v, "kind", ""), "majority") != 0)
         err_add(ld->err, val_pair(v, "voters")->mark, "misplaced-key", "'voters' needs 'kind: majority'");
 }
@@ -291,6 +294,9 @@ static void read_cluster(struct loader *l, const struct val_pair *entry, const s
         c->description = val_map_with(a, c->description, "has_history", val_bool(a, true));
     if (val_get(p->val, "at_least"))
         c->description = val_map_with(a, c->description, "has_bounds", val_bool(a, true));
+    c->is_solo = !val_get(p->val, "follows");
+    if (c->is_solo)
+        c->description = val_map_with(a, c->description, "is_solo", val_bool(a, true));
     c->probe = library_get(l->lib, arena_printf(a, "%s.members", p->key), DEF_PROBE, p->mark, err);
 }
 
@@ -337,7 +343,7 @@ const struct val *cluster_refresh(const struct site_cluster *c, const struct val
     struct err *errors = err_new(a);
     if (val_unobserved_why(observed))
         return observed;
-    static const char *const from_site[] = {"has_history", "has_bounds"}; /* a world file can lack them */
+    static const char *const from_site[] = {"has_history", "has_bounds", "is_solo"}; /* a world file can lack them */
     for (size_t i = 0; val_is(observed, VAL_MAP) && i < sizeof from_site / sizeof *from_site; i++)
         if (val_get(c->description, from_site[i]))
             observed = val_map_with(a, observed, from_site[i], val_bool(a, true));

@@ -40,6 +40,7 @@ struct site_cluster {
     struct leaderless *leaderless;
     struct cluster_state *state;  /* see cluster_state.h. NULL: the cluster has neither `state` nor `risks` */
     const char *why_not_asked;    /* why `calls` could not be computed, or NULL */
+    bool is_solo; /* it has no followers, so its screens speak of no leaders or promotions */
     bool is_health_entry;         /* see health.h. `members` is then its `for_each`, or has only its name */
     bool is_brief;                /* for such an entry: give up early, because the repair of an outage waits */
 };

@@ -1,5 +1,6 @@
 #include "ui/plan/nodes.h"
 
+#include "runbook/site/clusters.h"
 #include "steps/rules.h"
 
 #include <string.h>
@@ -115,7 +116,8 @@ bool title_tells_change(const struct plan_line *l) {
             return false;
     if (!l->change || plan_has_unknown(l->change) || val_get(l->change, "demotes"))
         return false;
-    return !val_get(l->change, "promotes") || (title->pieces->kind == PIECE_TEXT && !strcmp(title->pieces->text, "Promote "));
+    return !val_get(l->change, "promotes") || l->step->change->cluster->is_solo ||
+           (title->pieces->kind == PIECE_TEXT && !strcmp(title->pieces->text, "Promote "));
 }
 
 /* ---- rows ---- */

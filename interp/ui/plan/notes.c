@@ -4,6 +4,7 @@
 #include "plan/explore/explore.h"
 #include "plan/fixes.h"
 #include "plan/problems.h"
+#include "runbook/site/clusters.h"
 #include "steps/rules.h"
 #include "ui/plan/screen.h"
 
@@ -145,6 +146,8 @@ struct plan_note plan_assurance(struct arena *a, const struct plan *p, const str
     const struct explored *e = p->explored;
     const char *unknown = name_steps(a, t, is_unpredicted, true), *late = name_steps(a, t, is_late, false);
     struct buf b = BUF_INIT;
+    if (p->rb->cluster && p->rb->cluster->is_solo)
+        harms = NULL;
     if (e && e->limit)
         buf_printf(&b, " quorate did not explore everything that can go wrong. It reached the limit of %s.", e->limit);
     else if (e && e->safe && !unknown && (late || e->nleft_out))

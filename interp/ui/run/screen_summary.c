@@ -231,9 +231,9 @@ static const char *attested_text(struct arena *a, const struct summary *v, const
     return names_text(a, names);
 }
 
-static bool has_cluster(const struct runbook *rb) {
+static bool has_followers(const struct runbook *rb) {
     for (size_t i = 0; i < rb->nparts; i++)
-        if (rb->parts[i].cluster)
+        if (rb->parts[i].cluster && !rb->parts[i].cluster->is_solo)
             return true;
     return false;
 }
@@ -259,7 +259,7 @@ bool summary_print(const struct summary *v, const struct run *r, struct style s,
         para_line(out, s, 0, 6, LOOK_WARN,
                   arena_printf(a, "Keep clients from %s until the rejoin, because an old leader can start as a second leader. "
                                   "Before you start a machine again, run: %s", lost, suggest(a, "diagnose", NULL, NULL)));
-    else if (lost && has_cluster(r->rb))
+    else if (lost && has_followers(r->rb))
         para_line(out, s, 0, 6, LOOK_WARN,
                   arena_printf(a, "NEVER start %s where clients can reach the old data, because this would give a second leader. "
                                   "Before you start a machine again, run: %s",

@@ -10,7 +10,7 @@ return action {
     for _, other in ipairs(members.with_role(c, "down", with.promotes)) do
       local m = c.members[other]
       local why = m.unreachable and "it cannot be reached" or "it is down" .. (m.why and " (" .. m.why .. ")" or "")
-      r[other] = not m.fenced and why .. ", and could return as a leader" or nil
+      r[other] = not m.fenced and why .. ", and could " .. (c.is_solo and "start a second copy" or "return as a leader") or nil
     end
     return r
   end,

@@ -139,7 +139,7 @@ function lib.restore_discards(c, loss)
     local m = c.members[name]
     local absence = m.unreachable and "it cannot be reached, and " or "it "
     local key_count = members.facts(m).keys
-    local origin = m.position and " from " .. members.data_text(c, m) .. members.evidence_suffix(m) or ""
+    local origin = m.position and not c.is_solo and " from " .. members.data_text(c, m) .. members.evidence_suffix(m) or ""
     if key_count then origin = " from " .. key_count .. text.plural(key_count, " key", " keys") end
     found[name] = absence .. "goes back in time" .. origin .. (i == 1 and ". The restore loses " .. loss or "")
   end
@@ -153,6 +153,7 @@ function lib.members_with(c, with, verdict)
 end
 
 local function describe_pair(c, with, name, keeper)
+  if c.is_solo then return "it can have newer data than " .. keeper end
   local m = name == with.joins and lib.as_begun(c, name) or c.members[name]
   local own = keeper == with.promotes and lib.candidate(c, keeper) or c.members[keeper]
   local databases = sides.describe_databases(c, list{ keeper, name })
@@ -225,7 +226,7 @@ function lib.describe(c, with)
     return names[1] and "any data on " .. names[1] .. " that " .. keeper .. " lacks" .. (counted and ": " .. counted or "")
   end
   if c.demoted and not names[1] then return nil end
-  local is_restored = c.is_discarded or members.is_single(c) and not members.answers(c.members[keeper])
+  local is_restored = c.is_discarded or c.is_solo or members.is_single(c) and not members.answers(c.members[keeper])
   if is_restored then return "the writes that the restored data lacks" end
   local own = lib.candidate(c, keeper)
   if lib.is_lossless(c, with) then -- an earlier step of the plan can be the one that moves these commits

@@ -63,6 +63,7 @@ end
 
 -- Replaced members can form their old cluster again. So their leader counts only if another member follows it.
 local function is_accepted(c, leader)
+  if c.is_solo then return not lib.is_replaced(leader) end
   return any(c.following, function(name) return not (lib.is_replaced(leader) and lib.is_replaced(c.members[name])) end)
 end
 

@@ -249,6 +249,7 @@ return probe {
     faults = { type = "list", description = "as in the site" },
     has_history = { type = "boolean", description = "true: the site has `history`" },
     has_bounds = { type = "boolean", description = "true: the site has `at_least`" },
+    is_solo = { type = "boolean", description = "true: the site has no `follows`, so only one member runs" },
     runbooks = { type = "map", description = "the site's `repair`, `rejoin` and `resolve`" },
   },
   schema = { type = "map", keys = {
@@ -256,6 +257,7 @@ return probe {
     members = { type = "map", required = true, of = member, description = "the members, by the name of their node" },
     has_history = { type = "boolean", description = "true: the site has `history`" },
     has_bounds = { type = "boolean", description = "true: the site has `at_least`" },
+    is_solo = { type = "boolean", description = "true: the site has no `follows`, so only one member runs" },
     leader = { type = "string", description = "the leader. nil without a leader, or with several" },
     best = { type = "string", moves = true, description = "the eligible member with the most data. nil after a divergence" },
     leading = names "the members that lead",
@@ -276,7 +278,7 @@ return probe {
   } },
   run = function(_, with)
     local c = { kind = with.kind, runbooks = with.runbooks, members = {},
-                has_history = with.has_history, has_bounds = with.has_bounds }
+                has_history = with.has_history, has_bounds = with.has_bounds, is_solo = with.is_solo }
     local has_contact = any(with.answers, function(answer) return answer.facts ~= nil end)
     for name, answer in pairs(with.answers) do
       c.members[name] = member_of(name, answer, with.faults or {}, has_contact)

@@ -6,29 +6,9 @@ local objects = library "swarm/objects"
 
 local path_of = { networks = "/networks/create", configs = "/configs/create", secrets = "/secrets/create", services = "/services/create" }
 
--- Returns the Spec of a service, with the IDs of the objects that the service uses. If a config or secret does not exist, returns nil and its name.
-local function with_ids(spec, name, ids)
-  local r = copy(spec)
-  r.Name = name
-  local task = r.TaskTemplate or {}
-  local container = task.ContainerSpec or {}
-  for _, where in ipairs{ task, r } do
-    for _, n in ipairs(where.Networks or {}) do n.Target = ids.networks[n.Target] or n.Target end
-  end
-  for _, c in ipairs(container.Configs or {}) do
-    c.ConfigID = ids.configs[c.ConfigName]
-    if c.ConfigName and not c.ConfigID then return nil, "config " .. c.ConfigName end
-  end
-  for _, c in ipairs(container.Secrets or {}) do
-    c.SecretID = ids.secrets[c.SecretName]
-    if c.SecretName and not c.SecretID then return nil, "secret " .. c.SecretName end
-  end
-  return r
-end
-
 -- The request body that creates a service, or nil and the reason why the service cannot be created.
 local function body_of(wanted, name, ids)
-  local body, lacks = with_ids(wanted.services[name], name, ids)
+  local body, lacks = objects.with_ids(wanted.services[name], name, ids)
   return body, lacks and "service " .. name .. " needs " .. lacks .. ", which does not exist"
 end
 
@@ -59,17 +39,6 @@ local function list_without_copies(ctx, via, engine, wanted, only)
   end)
   return raw or ctx.fail(via .. " still uses these networks, which were removed from the swarm: " .. copies ..
     ". Nothing was changed. Stop the containers that `docker network inspect` lists there, or restart this engine. Then run this runbook again.")
-end
-
-local function ids_in(raw)
-  local r = { networks = {}, configs = {}, secrets = {}, services = {} }
-  for _, n in ipairs(raw.networks) do
-    if n.Scope == "swarm" or not r.networks[n.Name] then r.networks[n.Name] = n.Id end
-  end
-  for _, kind in ipairs{ "configs", "secrets", "services" } do
-    for _, x in ipairs(raw[kind]) do r[kind][x.Spec.Name] = x.ID end
-  end
-  return r
 end
 
 -- Returns a message if the created service differs from the file, or if quorate cannot read the service. Otherwise returns nil.
@@ -135,7 +104,7 @@ return action {
     if not wanted then return ctx.fail(why) end
     local via, engine, release = objects.spokesman(ctx)
     local raw = list_without_copies(ctx, via, engine, wanted, with.only)
-    local ids, given = ids_in(raw), {}
+    local ids, given = objects.ids_in(raw), {}
     for name in pairs(wanted.secrets) do
       local st = with.secrets and not ids.secrets[name] and ctx.stat(with.secrets .. "/" .. name)
       given[name] = st and st.kind == "file" or nil

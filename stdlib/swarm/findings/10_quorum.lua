@@ -135,7 +135,7 @@ findings.no_quorum = finding {
   needs = { "swarm" },
   when = function(state, now)
     local s = state.swarm
-    if s.split or seen(s.quorum, "held") ~= false then return nil end
+    if s.split or seen(s.quorum, "held") ~= false or library "swarm/applications".explain_engines(state) then return nil end
     local q, obstacle = s.quorum, swarm.obstacle_to_forcing(s)
     local available = q.answering .. " of " .. q.voters .. plural(q.voters, " manager", " managers") .. plural(q.answering, " is", " are") .. " available"
     local found = { what = q.answering >= q.needed and "The managers run, but do not reach each other, so the swarm has no quorum" or
@@ -179,7 +179,7 @@ findings.quorum_unknown = finding {
   when = function(state, now)
     local s = state.swarm
     local held, why = seen(s.quorum, "held")
-    if held ~= nil or s.split then return nil end
+    if held ~= nil or s.split or library "swarm/applications".explain_engines(state) then return nil end
     local found, refusing = { what = "It is not known whether the swarm has its quorum", evidence = list{ tostring(why) } },
       leaderless.refusing(s)
     if #refusing > 0 then

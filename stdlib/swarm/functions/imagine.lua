@@ -1,6 +1,6 @@
 -- The faults of a swarm for `quorate check --live`.
 
-local upkeep = library "common/upkeep"
+local applications, upkeep = library "swarm/applications", library "common/upkeep"
 local imagine = {}
 
 local function lose(s, names)
@@ -42,6 +42,7 @@ local function lose_all(state, now, managers)
   fault.states = list{ { swarm = replace_managers(s, managers),
                          backup = not fault.file and imagine_backup(s, managers[1]) or nil } }
   fault.lost, fault.are_replaced = list{ managers }, true
+  fault.warnings = list{ applications.warn_of_volumes(state) }
   return fault
 end
 
@@ -49,6 +50,7 @@ imagine.imagine_faults = func {
   summary = "imagine_faults(state, now) → the faults for check --live",
   call = function(state, now)
     local s, faults = state.swarm, list{}
+    if applications.explain_engines(state) then return faults end
     local managers = keys(filter(s.engines, function(e) return e.answers and e.control end))
     if not swarm.has_quorum(s) or s.split then return nil, "it has no single leader now" end
     local voters = s.quorum.voters

@@ -169,6 +169,38 @@ function objects.list_all(ctx, via, engine)
     "managers elect a leader. Nothing was changed. Check the swarm (" .. suggest("diagnose") .. "), and try again.")
 end
 
+-- Returns the Spec of a service, with the IDs of the objects that the service uses.
+-- If a config or secret does not exist, returns nil and its name.
+function objects.with_ids(spec, name, ids)
+  local r = copy(spec)
+  r.Name = name
+  local task = r.TaskTemplate or {}
+  local container = task.ContainerSpec or {}
+  for _, where in ipairs{ task, r } do
+    for _, n in ipairs(where.Networks or {}) do n.Target = ids.networks[n.Target] or n.Target end
+  end
+  for _, c in ipairs(container.Configs or {}) do
+    c.ConfigID = ids.configs[c.ConfigName]
+    if c.ConfigName and not c.ConfigID then return nil, "config " .. c.ConfigName end
+  end
+  for _, c in ipairs(container.Secrets or {}) do
+    c.SecretID = ids.secrets[c.SecretName]
+    if c.SecretName and not c.SecretID then return nil, "secret " .. c.SecretName end
+  end
+  return r
+end
+
+function objects.ids_in(raw)
+  local r = { networks = {}, configs = {}, secrets = {}, services = {} }
+  for _, n in ipairs(raw.networks) do
+    if n.Scope == "swarm" or not r.networks[n.Name] then r.networks[n.Name] = n.Id end
+  end
+  for _, kind in ipairs{ "configs", "secrets", "services" } do
+    for _, x in ipairs(raw[kind]) do r[kind][x.Spec.Name] = x.ID end
+  end
+  return r
+end
+
 -- Name patterns of the objects that UCP and DTR create for themselves, by kind. UCP's documentation lists some of these objects
 -- (https://docs.mirantis.com/mke/3.3/ref-arch/manager-nodes.html).
 local products = { services = list{ "^ucp%-agent", "^ucp%-manager%-agent", "^ucp%-worker%-agent", "^ucp%-interlock", "^ucp%-uninstall%-agent" },

@@ -1,0 +1,71 @@
+title: Back up an application
+description: |
+  Copies all mounts while the application works. Then it pauses the containers that can write, and
+  copies the changes. Clients wait, and keep their connections. One snapshot of restic has the data,
+  the images, the definitions and the secrets.
+routine: true
+lock: app-backup
+inputs:
+  accept_new:
+    type: boolean
+    default: false
+    description: Accept that data or services of the last backup were replaced or removed
+state:
+  app_room:
+    for_each: ${{ list{ cluster.leader } }}
+    on: ${{ item }}
+    become: true
+    env: ${{ app.variables(site.name, cluster.name, cluster.with) }}
+    stdin: ${{ app.facts(cluster, item).paths or "" }}
+    script: scripts/measure.sh
+    timeout: 1h
+vars:
+  node: ${{ app.choose_member(cluster) }}
+  backups: ${{ app.known_backups(cluster, vars.node) }}
+  job: ${{ app.job(site.nodes, cluster.name, cluster.with, vars.node, "backup") }}
+  copy: ${{ app.plan_copy(cluster, vars.backups, state.app_room[vars.node]) }}
+preconditions:
+  - id: runs
+    check: cluster.leader ~= nil and not app.is_replaced(cluster, vars.node)
+    message: The application must run on exactly one machine, with its newest data. Run diagnose.
+  - id: complete
+    check: app.facts(cluster, vars.node).refusal == nil
+    message: ${{ app.facts(cluster, vars.node).refusal }}
+  - id: repository
+    check: cluster.leader == nil or vars.backups.problem == nil
+    message: ${{ vars.backups.problem }}
+  - id: same-data                          # an empty database must not become the newest backup
+    check: inputs.accept_new or vars.copy.change == nil
+    message: ${{ vars.copy.change }} If this is right, add --input accept_new=true.
+    fix: { advice: If the data is lost, runbook: app/restore }
+steps:
+  - id: backup
+    on: ${{ vars.node }}
+    become: true
+    env: >-
+      ${{ app.variables(site.name, cluster.name, cluster.with,
+        { RUN = run.id, PURPOSE = "backup", MODE = vars.copy.mode }) }}
+    programs: [docker, restic, flock, setsid, timeout]
+    setup:                                 # a resumed run begins here again
+      - id: claim
+        title: Clean up after an earlier backup
+        script: scripts/claim.sh
+        <<: &harmless { repeatable: true, effect: {} }
+      - id: record
+        uses: app.record
+        with:
+          job: ${{ vars.job }}
+          member: ${{ app.facts(cluster, vars.node) }}
+          follows: ${{ (vars.backups.restores or {}).origin }}
+          accept_new: ${{ inputs.accept_new }}
+    steps:
+      - id: copy
+        title: Copy the data, and pause for the last changes (up to ${{ cluster.with.max_pause }})
+        note: ${{ vars.copy.notes }}
+        script: scripts/copy.sh
+        <<: *harmless
+    always:
+      - id: tidy
+        title: End the pause, and delete the temporary files
+        script: scripts/tidy.sh
+        <<: *harmless

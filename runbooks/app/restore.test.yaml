@@ -1,0 +1,62 @@
+world:
+  nodes:
+    node1: { address: 192.0.2.1, groups: [app] }
+    node2: { address: 192.0.2.2, groups: [app] }
+    retired: { address: 192.0.2.3 }
+  state: {}
+set:
+  app.members.node1.value: { root: /var/lib/docker, has_data: true, has_containers: true }
+  app.members.node2.value: { root: /var/lib/docker, has_containers: false }
+  app_restored:
+    node1: &backups { ok: true, value: { series: test-app, list: [{ id: 1a2b3c4d, run: r2, time: today }, { id: 5e6f7a8b }],
+      contents: { format: "1", run: r2, node: node1, kib: 2048, folders: "", notes: [] } } }
+    node2: *backups
+discard: [node1]
+cases:
+  - name: the test comes before the stop
+    expect:
+      exit: 0
+      order: [restore.test.try, restore.switch.data.stage, restore.switch.data.stop, restore.switch.data.exchange, restore.switch.start]
+  - name: an early failure stops nothing
+    fail_each: [restore.test.claim, restore.test.fetch, restore.test.try, restore.test.tidy, restore.prepare, restore.discard,
+      restore.spare]
+    expect: { exit: 1, never: [restore.switch.data.stop] }
+  - name: a later failure brings the former application back
+    fail_each: [restore.switch.data.stage, restore.switch.data.stop, restore.switch.data.exchange, restore.switch.start]
+    expect: { exit: 1, order: [restore.switch.back.remove, restore.switch.back.revert, restore.switch.back.revive] }
+  - name: the former containers never start on the restored data
+    fail: { restore.switch.start: failed }
+    fail_each: [restore.switch.back.remove, restore.switch.back.revert]
+    expect: { exit: 1, never: [restore.switch.back.revive] }
+  - name: the way back fails
+    fail: { restore.switch.start: failed, restore.switch.back.revive: failed }
+    expect: { exit: 1, never: [restore.finish] }
+  - name: a failed cleanup leaves the restored application alone
+    fail: { restore.finish: failed }
+    expect: { exit: 1, never: [restore.switch.back.remove] }
+  - name: a person decides after a failed test
+    mock: { restore.test.try: { problem: web fails its restore_check. } }
+    set: { app.members.node1.value.start_problem: web fails its restore_check. }
+    expect: { exit: 11, order: [restore.doubt, restore.switch.data.stop] }
+  - name: an empty machine replaces a lost one
+    set: { app.members.node1: { role: down, unreachable: true } }
+    attest: [node1]
+    expect: { exit: 0, state: ['cluster.leader == "node2"'] }
+  - name: a machine that has left the site needs a confirmation
+    set: { app_restored.node1.value.contents.node: old }
+    expect: { exit: 0, order: [former, restore.test.claim] }
+  - name: a machine that has left the members can still run it
+    set: { app_restored.node1.value.contents.node: retired }
+    expect: { verdict: refused, check: former-member }
+  - name: the application never runs twice
+    inputs: { node: node2 }
+    expect: { verdict: refused, check: once }
+  - name: the node is no member
+    inputs: { node: retired }
+    expect: { verdict: refused, check: member }
+  - name: the repository is empty
+    set: { app_restored.node1.value.list: [] }
+    expect: { verdict: refused, check: backup }
+  - name: missing containers need no restore
+    set: { app.members.node1.role: down, app.members.node1.value.lacks_only_containers: true }
+    expect: { verdict: refused, check: data-is-lost }

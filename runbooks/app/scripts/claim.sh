@@ -1,0 +1,11 @@
+#!/bin/sh
+# Takes the working folder of PURPOSE for this run, and removes what an earlier run has left there.
+set -e
+. ./lib/leftovers.sh # include
+
+find_folders
+lock_work
+cd "$work"
+remove_leftovers
+echo "$RUN" >owner
+sync owner

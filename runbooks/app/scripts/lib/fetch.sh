@@ -1,0 +1,53 @@
+# shellcheck shell=sh
+# Restores the snapshot BACKUP, which has KIB, into data/tree. The file `fetched` says that this tree is complete and unchanged.
+. ./restic.sh # include
+. ./leftovers.sh # include
+
+# can_take FOLDER KIB: on a machine without running containers, no server needs a reserve.
+can_take() { has_room "$1" "$2" || { [ -z "$(docker ps -q)" ] && [ $(($(read_free_kib "$1") * 9 / 10)) -ge "$2" ]; }; }
+
+# The disk of the data can be larger than that of Docker. FOLDERS has the paths of the backup, the largest first.
+create_data_folder() {
+  ! can_take . "$KIB" || { mkdir data; return; }
+  while IFS= read -r path && [ "$path" ]; do
+    disk=$(stat -c %m "$(find_existing "$path")")
+    [ "$PURPOSE" = restore ] || ! printf '%s\n' "$FOLDERS" | grep -qxF "$disk" || continue # production would see the test
+    can_take "$disk" "$KIB" || continue
+    ln -s "${disk%/}/.quorate-$APP-$PURPOSE" data
+    mkdir "$(readlink data)"
+    return
+  done <<END
+$FOLDERS
+END
+  remedy="set restore_on"
+  [ "$PURPOSE" = test ] || remedy="restore the files yourself: restic restore $BACKUP --target FOLDER"
+  fail "The backup needs $((KIB / 1024 + 1)) MB, but may take only $(($(spare_kib .) / 1024)) MB in $root. A fifth of the disk" \
+    "stays free. Make room$([ ! -d ../staging ] || echo " ($home/staging is only a cache)"), or $remedy"
+}
+
+print_fetched() { echo "Fetched $(du -sm data/tree | cut -f 1) of $((KIB / 1024)) MB."; }
+
+# The test must not rely on an image that only this machine has. An image can get another ID in another image store.
+load_images() {
+  docker images -aq --no-trunc >present
+  for file in quorate/images/*.tar; do
+    old=sha256:$(basename "$file" .tar)
+    new=$(docker load -qi "$file" </dev/null | grep -oE 'sha256:[0-9a-f]{64}') || fail "Docker cannot load the image $old"
+    grep -qxF "$new" present || echo "$new" >>loaded
+    print_row image "$old" "$new"
+    rm "$file"
+  done >quorate/loaded
+}
+
+fetch_backup() {
+  ! grep -qsxF "$BACKUP" fetched || return 0
+  load_credentials
+  remove_fetched
+  create_data_folder
+  watch_disk data/ print_fetched restic restore --no-lock --cache-dir "$root/quorate/.cache" "$BACKUP" --target data/tree ||
+    fail "restic cannot restore the backup $BACKUP: $(shorten_errors <errors)"
+  mv data/tree/quorate quorate
+  load_images
+  [ "$PURPOSE" = test ] || sync -f data/ .
+  echo "$BACKUP" >fetched
+}

@@ -1,0 +1,84 @@
+#!/bin/sh
+# Prints the rows for app.parse_member. The templates omit the environment and the options of mounts, which can have passwords.
+# shellcheck disable=SC2086 # lists of IDs
+set -e
+. ./lib/machine.sh # include
+
+# The answer of a member is JSON, and a path can have any bytes.
+answer() { printf '{"rows": "%s"}\n' "$(base64 -w 0)"; }
+refuse() { print_row unread "$1" "$2" | answer; fail "$1"; }
+label() { printf '(index .Config.Labels "com.docker.%s")' "$1"; }
+
+print_containers() {
+  ids=$(list_containers) || return
+  [ -z "$ids" ] || docker container inspect $ids -f "container$tab"'{"Id": {{json .ID}}, "Name": {{json .Name}}, '\
+'"Mounts": {{json .Mounts}}, {{with .State}}"State": {"Status": {{json .Status}}, "ExitCode": {{.ExitCode}}, '\
+'{{with .Health}}"Health": {"Status": {{json .Status}}, "FailingStreak": {{.FailingStreak}}}, {{end}}'\
+'"OOMKilled": {{.OOMKilled}}}, {{end}}{{with .HostConfig}}"HostConfig": {"RestartPolicy": {{json .RestartPolicy}}, '\
+'"NetworkMode": {{json .NetworkMode}}}, {{end}}'\
+'"Config": {"Labels": { {{range $key, $value := .Config.Labels}}{{if eq (printf "%.11s" $key) "com.docker."}}'\
+'{{json $key}}: {{json $value}}, {{end}}{{end}}"": ""}}}'"{{range .Mounts}}
+{{if .Name}}uses$tab{{.Name}}{{else}}needs$tab{{.Source}}{{end}}{{end}}{{with $(label compose.project.working_dir)}}
+needs$tab{{.}}
+needs$tab{{.}}/.env{{end}}{{range split $(label compose.project.config_files) \",\"}}
+needs$tab{{.}}{{end}}{{range split $(label compose.project.environment_file) \",\"}}
+needs$tab{{.}}{{end}}"
+}
+
+print_services() {
+  [ "$is_manager" = true ] || return 0
+  ids=$(docker service ls -q -f "label=com.docker.stack.namespace=$APP") || return
+  [ "$ids" ] || return 0
+  docker service inspect $ids -f "{{\$name := .Spec.Name}}service$tab{{\$name}}$tab{{json .Spec.Mode}}$tab\
+{{with .Spec.TaskTemplate}}{{with .RestartPolicy}}{{.Condition}}{{end}}{{range .ContainerSpec.Mounts}}
+mount$tab{{\$name}}$tab{{.Type}}$tab{{.Source}}$tab{{.Target}}$tab{{.ReadOnly}}
+{{if eq (print .Type) \"volume\"}}uses{{else}}needs{{end}}$tab{{.Source}}{{end}}{{end}}" || return
+  docker service ps --no-resolve --no-trunc -f desired-state=running --format "task$tab{{.Node}}$tab{{.Error}}" $ids
+}
+
+list_rows() { printf '%s\n' "$rows" | sed -n "s/^$1$tab\\(.\\)/\\1/p" | sort -u; }
+
+print_volumes() {
+  present=$(docker volume ls -q) || return
+  printf '%s\n' "$present" | grep -xF -e "$(list_rows uses)" | xargs -r docker volume inspect -f \
+    "volume$tab{{.Name}}$tab{{.Driver}}$tab{{.Mountpoint}}$tab{{index .Options \"type\"}}$tab{{index .Options \"device\"}}
+needs$tab{{or (index .Options \"device\") .Mountpoint}}"
+}
+
+print_path() {
+  if facts=$(stat -L -c "%F$tab%m" "$1" 2>&1); then
+    facts=$facts$tab$(read_identity "$1")
+  else
+    case $facts in *'No such file'*) facts=missing ;; *) facts=unreadable ;; esac
+  fi
+  print_row path "$1" "$(realpath -m "$1")" "$facts"
+}
+
+read_engine() { rows=$(print_containers && print_services) && rows="$rows
+$(print_volumes)"; }
+
+# The last row shows that the answer is complete.
+print_all() {
+  printf '%s\n' "$rows" "$known"
+  { list_rows needs; printf '%s\n' "$known" | cut -s -f 4; } | grep '^/' | sort -u | while IFS= read -r path; do
+    print_path "$path"
+  done
+  findmnt --fstab --list --noheadings --output TARGET 2>/dev/null | grep '^/.' | while IFS= read -r point; do
+    mountpoint -q "$point" || print_row unmounted "$point"
+  done
+  [ ! -e "$home/switch" ] || print_row restoring
+  # The time of this file is the latest end of the pause.
+  [ -z "$(find "$home/backup/paused" -newermt now 2>/dev/null)" ] || print_row pausing
+  print_row engine "$root" "$is_manager" "$node_id"
+}
+
+command -v docker >/dev/null || refuse "Docker is not installed" "Install Docker and restic."
+IFS='|' read -r is_manager node_id root <<END || true
+$(docker info -f '{{.Swarm.ControlAvailable}}|{{.Swarm.NodeID}}|{{.DockerRootDir}}' 2>/dev/null)
+END
+[ "$root" ] || refuse "Docker does not answer" "Run systemctl start docker. If this fails, read journalctl -u docker."
+use_root "$root"
+# A container can vanish between two requests.
+read_engine 2>/dev/null || read_engine 2>/dev/null || read_engine
+known=$([ ! -e "$home/known" ] || cat "$home/known")
+print_all | answer

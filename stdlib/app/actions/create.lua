@@ -1,0 +1,55 @@
+local machine, project, stack = library "app/machine", library "app/project", library "app/stack"
+local startup, text = library "app/startup", library "common/text"
+
+-- Settings are small files near the top of their folders.
+local search_script = [[
+address=$1
+shift
+timeout 20 find "$@" -maxdepth 3 -name '*.quorate-*' -prune -o -type f -size -256k -exec grep -lIwFs -- "$address" {} + |
+  sort -u | head -n 100]]
+
+-- Values can be secrets, so the result has only names.
+local function find_old_address(m, record)
+  if not record.address or record.address == m.job.address then return nil end
+  local found, pattern = list{}, "%f[%w]" .. string.gsub(record.address, "%p", "%%%0") .. "%f[%W]"
+  local function search(name, value) found[#found + 1] = string.find(json.encode(value or ""), pattern) and name or nil end
+  for _, container in ipairs(record.containers) do
+    for _, entry in ipairs(container.Config.Env or {}) do
+      search(string.match(entry, "^[^=]*") .. " of " .. container.service, entry)
+    end
+    search("the command of " .. container.service, container.Args)
+    search("the labels of " .. container.service, container.Config.Labels)
+    search("extra_hosts of " .. container.service, container.HostConfig.ExtraHosts)
+  end
+  for name, config in pairs(record.stack and record.stack.objects.configs or {}) do
+    found[#found + 1] = string.find(base64.decode(config.Data or ""), pattern) and "the config " .. name or nil
+  end
+  local paths = map(record.layout.places, function(place) return lib.locate(m.root, place) end)
+  found = unique(concat(found, paths[1] and lines(m:ask_script(search_script, record.address, paths)) or list{}))
+  return found[1] and "The old address " .. record.address .. " is still in " .. text.names(found, 20) .. "."
+end
+
+return action {
+  summary = "Create and start the containers or services of the fetched backup, and wait until they work",
+  describe = "start the restored application, and run its health checks and restore_check",
+  inputs = { job = machine.job_input },
+  outputs = { kept = { type = "string", description = "what differs from the backup" } },
+  changes = list{},
+  on_unknown = "again",
+  effect = function() return { kept = "" } end,
+  run = function(ctx, with)
+    local m = machine.open(ctx, with.job)
+    local record = m:read_record()
+    local notes = (record.stack and stack.create_services or project.create_containers)(m, record)
+    local problem = startup.run(m, { containers = record.containers, services = record.services, checks = with.job.checks,
+      started = record.expected, kib = record.kib,
+      name_of = function(container) return not record.stack and lib.name_of(container) end })
+    -- If nothing ran before, a part of the application is better than the way back.
+    local has_way_back = any(m:read_json(m.former_file).containers, lib.is_up) and m:read(m.work .. "/test-result") ~= "failed"
+    if problem and (has_way_back or not any(m:list(), lib.is_up)) then ctx.fail(problem) end
+    if not problem then ctx.progress(startup.describe(record.services, with.job.checks)) end
+    notes[#notes + 1] = find_old_address(m, record)
+    m:write(m.work .. "/problem", lib.write_rows(list{ problem and { "problem", problem } })) -- for the postcondition
+    return { kept = table.concat(notes, "\n") }
+  end,
+}

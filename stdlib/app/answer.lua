@@ -1,0 +1,157 @@
+-- Turns the rows of scripts/state.sh into the answer of a member. The rows `known`, `data` and `runs` are from the last backup or
+-- restore on this machine.
+
+local places, text = library "app/places", library "common/text"
+local m = {}
+
+-- A service without a task has data, too.
+local function list_idle_services(project, rows, containers)
+  local idle = {}
+  for _, row in ipairs(rows.mount or {}) do
+    local service, kind, source, target, is_read_only = lib.short_name(project, row[1]), table.unpack(row, 2)
+    if not any(containers, function(container) return container.service == service end) then
+      idle[service] = idle[service] or { service = service, Config = {}, Mounts = list{} }
+      table.insert(idle[service].Mounts, { Type = kind, Name = kind == "volume" and source or nil, Source = source,
+                                           Destination = target, RW = is_read_only == "false" })
+    end
+  end
+  return values(idle)
+end
+
+-- The services that must run, and the jobs.
+local function list_expected(project, rows, containers)
+  local expected, jobs = lib.column(rows, "runs"), list{}
+  for _, row in ipairs(rows.service or {}) do
+    local mode = json.decode(row[2])
+    local is_lasting = (mode.Global or mode.Replicated and mode.Replicated.Replicas > 0) and row[3] ~= "none"
+    if not is_lasting or row[3] ~= "on-failure" then
+      table.insert(is_lasting and expected or jobs, lib.short_name(project, row[1]))
+    end
+  end
+  for _, container in ipairs(containers) do
+    local restarts = contains({ "always", "unless-stopped" }, container.HostConfig.RestartPolicy.Name)
+    expected[#expected + 1] = (lib.is_up(container) or restarts and not rows.known) and container.service or nil
+    for service, condition in pairs(lib.read_needs(container)) do
+      jobs[#jobs + 1] = condition == "service_completed_successfully" and service or nil
+    end
+  end
+  return filter(sorted(unique(expected)), function(service) return not contains(jobs, service) end)
+end
+
+local function add_failures(member, rows, containers)
+  local failing, startable, logs = list{}, list{}, list{}
+  for _, service in ipairs(member.expected) do
+    local own = filter(containers, function(container) return container.service == service end)
+    local current = filter(own, lib.is_current)
+    local failed = not current[1] and own[1] or find(current, function(container)
+      return lib.describe_failure(container) ~= nil and not (rows.pausing and container.State.Status == "paused")
+    end)
+    if failed or not own[1] then
+      failing[#failing + 1] = service
+      table.insert(member.evidence, service .. " " .. (failed and lib.describe_failure(failed) or "has no container"))
+    end
+    if failed then logs[#logs + 1] = service .. " " .. failed.Id end
+    if failed and current[1] and contains({ "exited", "created", "paused" }, failed.State.Status) then
+      startable[#startable + 1] = service
+      if not contains({ 0, 137, 143 }, failed.State.ExitCode) or failed.State.OOMKilled then member.last_stop = "crash" end
+    end
+  end
+  for _, task in ipairs(rows.task or {}) do member.evidence[#member.evidence + 1] = task[2] ~= "" and task[2] or nil end
+  member.failing, member.startable, member.logs = lib.some(failing), lib.some(startable), logs[1] and lib.write_rows(logs)
+end
+
+-- Data is the same if any mount has its folder. So a service can get another name.
+local function compare_data(member, rows, found)
+  local replaced, unused, intact = list{}, list{}, 0
+  local identities = concat(map(found.written, "identity"), values(map(found.mounts, "identity")))
+  for _, row in ipairs(rows.data or {}) do
+    local key, identity, path, name = table.unpack(row)
+    local mount, is_there = found.mounts[key], found.files[path].identity == identity
+    local is_unread = found.files[path].kind == "unreadable"
+    if is_there or is_unread then intact = intact + 1 end
+    if not is_unread and not contains(identities, identity) and not (mount and mount.is_excluded) then
+      table.insert((mount or not is_there) and replaced or unused, name)
+      if mount and is_there then table.insert(member.evidence, "the former data of " .. name .. " is still in " .. path) end
+    end
+  end
+  member.replaced, member.unused = lib.some(unique(replaced)), lib.some(unique(unused))
+  member.has_data = member.has_containers or intact > 0 or member.is_restoring == true
+  member.lacks_only_containers = intact > 0 and not (member.has_containers or member.replaced or member.is_restoring)
+end
+
+local function find_refusal(member, rows, settings, is_stack, services)
+  local _, is_manager, node_id = lib.first(rows, "engine")
+  if member.is_restoring then return "A restore has not finished. Run diagnose." end
+  if member.unmounted then return "The disk " .. member.unmounted[1] .. " is not mounted. Run diagnose." end
+  if is_stack and is_manager ~= "true" then return "Only a manager can read the stack. Make this machine a manager." end
+  if any(rows.task or {}, function(task) return task[1] ~= "" and task[1] ~= node_id end) then
+    return "The stack has tasks on other machines, whose data the backup would lack. Bind all its services to this machine."
+  end
+  local unknown = find(keys(settings.restore_check), function(service) return not contains(services, service) end)
+  return unknown and "restore_check names " .. unknown .. ", but the services are " .. text.names(sorted(unique(services))) .. "."
+end
+
+local function describe_reasons(reasons)
+  local phrases = values(map(reasons, function(reason, name) return name .. " (" .. reason .. ")" end))
+  return phrases[1] and text.names(phrases)
+end
+
+-- What app.record and app.finish need. Each task of a stack gets new anonymous volumes, so these prove nothing.
+local function describe_layout(found, containers, is_stack)
+  local data = list{}
+  for key, mount in pairs(found.mounts) do
+    local is_lasting = mount.path and not (is_stack and mount.is_anonymous)
+    data[#data + 1] = is_lasting and list{ "data", key, mount.identity, mount.path, mount.name } or nil
+  end
+  return { places = found.places, sources = found.sources, links = found.links, skipped = found.skipped, data = data,
+           project = found.project, written = to_map(found.written, "path", "identity"), ids = map(containers, "Id"),
+           volumes = keys(found.volumes), empty = found.empty }
+end
+
+local function add_advice(member, project, is_stack, folder)
+  if member.lacks_only_containers then
+    member.advice = "Its data is still there, so deploy it again" ..
+      (folder ~= "" and " with docker compose up -d in " .. folder or "") .. "."
+  end
+  member.stop = is_stack and "docker stack rm " .. project or "docker compose -p " .. project .. " down"
+  if not member.has_containers then member.evidence = list{ "no project or stack " .. project } end
+end
+
+m.parse_member = func {
+  summary = "parse_member(rows, cluster_name, settings) → the answer of a member, from scripts/state.sh",
+  call = function(encoded, cluster_name, settings)
+    local rows, project = lib.read_rows(base64.decode(encoded)), settings.project or cluster_name
+    local reason, advice = lib.first(rows, "unread")
+    if not rows.engine then return { reason = reason, advice = advice } end
+    local all = map(lib.column(rows, "container"), function(line) return json.decode(line) end)
+    for _, container in ipairs(all) do container.service = lib.service_of(project, container) end
+    local containers = sorted(filter(all, lib.is_current), "Name")
+    local is_stack = any(all, function(container) return lib.label(container, "swarm.task.id") ~= nil end)
+    local found = places.choose(concat(containers, list_idle_services(project, rows, containers)), rows, project, settings)
+    local member = { root = found.root, runs = any(all, lib.is_up), has_containers = all[1] ~= nil, evidence = list{},
+                     is_restoring = rows.restoring and true, paths = found.paths,
+                     expected = list_expected(project, rows, containers), lacking = describe_reasons(found.lacking),
+                     layout = describe_layout(found, containers, is_stack) }
+    member.unmounted = lib.some(filter(lib.column(rows, "unmounted"), function(point)
+      return lib.is_within(found.root, point) or any(found.files, function(file) return lib.is_within(file.path, point) end) or
+        any(found.written, function(place) return lib.is_within(point, place.path) end)
+    end))
+    add_failures(member, rows, all)
+    compare_data(member, rows, found)
+    add_advice(member, project, is_stack, lib.first(rows, "known") or "")
+    local services = concat(member.expected, map(containers, "service"))
+    member.refusal = member.runs and (find_refusal(member, rows, settings, is_stack, services) or found.refusal) or nil
+    member.untested = describe_reasons(to_map(filter(containers, lib.is_up), "service", function(container)
+      return lib.explain_untested(container, containers, settings.untested)
+    end))
+    local anonymous = keys(filter(found.mounts, function(mount) return mount.is_anonymous and mount.path end))
+    member.anonymous = anonymous[1] and text.few_names(anonymous)
+    local has_its_data = not (member.replaced or member.unmounted or member.is_restoring or found.is_missing)
+    member.started_by = has_its_data and member.startable and "app/start" or nil
+    member.origins = not member.is_restoring and list{ lib.first(rows, "origins") } or nil
+    member.stack, member.start_problem = is_stack and project or nil, lib.first(rows, "problem")
+    return member
+  end,
+}
+
+return m

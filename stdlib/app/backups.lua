@@ -1,0 +1,142 @@
+-- The backups in the repository, and the plan for the next one.
+
+local text = library "common/text"
+local m = {}
+
+local own_disks = { "ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "overlay", "tmpfs" }
+local longest_gap = 2 * 86400 -- seconds. A nightly backup may fail once
+
+local function read_snapshot(snapshot)
+  local tags = table.concat(snapshot.tags, " ")
+  return { id = snapshot.short_id, at = tonumber(string.match(tags, "at=(%d+)")) or 0, run = string.match(tags, "run=(%S+)"),
+           origin = string.match(tags, "origin=(%S+)"),
+           time = string.gsub(snapshot.time, "^(.-)T([%d:]+)[.%d]*", "%1 %2 "):gsub("Z$", "UTC") .. "" }
+end
+
+local function read_sizes(rows)
+  local sizes = map(rows.size or list{}, function(row) return { kib = math.tointeger(row[1]), path = row[2] } end)
+  return sorted(sizes, function(size) return -size.kib end)
+end
+
+-- Other programs can use a folder outside the project.
+local function describe_outside(sizes, root, project)
+  local outside = filter(sizes, function(size)
+    return not lib.is_within(size.path, root) and not (project ~= "" and lib.is_within(size.path, project))
+  end)
+  return outside[1] and "Outside the project, the backup has " ..
+    text.names(map(outside, function(size) return size.path .. " (" .. text.bytes(size.kib * 1024) .. ")" end)) .. "."
+end
+
+local function read_contents(rows)
+  local format, run, node, address, root, project = lib.first(rows, "backup")
+  if not format then return nil end
+  local sizes, lacking = read_sizes(rows), lib.column(rows, "lacks")
+  local notes = list{ describe_outside(sizes, root, project) }
+  notes[#notes + 1] = lacking[1] and "The backup lacks " .. table.concat(lacking, "; ") .. "."
+  return { format = format, run = run, node = node, address = address ~= "" and address or nil, kib = sum(sizes, "kib"),
+           folders = lib.write_rows(map(sizes, "path")), notes = notes }
+end
+
+m.parse_backups = func {
+  summary = "parse_backups(stdout) → the reading `backups` (see MEMBERS.md), with `list` and `contents` or a `problem`",
+  call = function(stdout)
+    local rows = lib.read_rows(stdout)
+    local problem, listed = lib.first(rows, "problem"), lib.first(rows, "snapshots")
+    if not listed then
+      problem = problem or rows.error and "restic cannot open the repository. A new one needs `restic init`. restic says: " ..
+        trim(lib.first(rows, "error"))
+      return { problem = problem, unchecked = problem and "the backups, because restic cannot list them" }
+    end
+    local all = sorted(map(json.decode(listed), read_snapshot), function(snapshot) return -snapshot.at end)
+    local found = { list = take(all, 2), series = lib.first(rows, "series"), contents = read_contents(rows),
+                    error = lib.first(rows, "error"), is_local = contains(own_disks, lib.first(rows, "filesystem") or ""),
+                    tested_by = "app/test-restore", warnings = list{} }
+    local wanted = json.decode(lib.first(rows, "wanted") or "[]")[1] -- beside an ID, restic ignores --host and --tag
+    if wanted and wanted.hostname == found.series and contains(wanted.tags or {}, "verified") then
+      found.wanted = read_snapshot(wanted)
+    end
+    if not all[1] then
+      found.missing = "Run app/backup now, and each night from cron."
+      return found
+    end
+    found.newest_age = math.tointeger(lib.first(rows, "now")) - all[1].at
+    found.restores = { runbook = "app/restore", age = found.newest_age, is_on_members = found.is_local, origin = all[1].origin,
+                       evidence = "The backup " .. all[1].id .. " is from " .. all[1].time,
+                       advice = "If the present data is right, run app/backup with --input accept_new=true." }
+    found.warnings[1] = found.is_local and "the repository is on this machine, and would be lost with it" or nil
+    found.warnings[#found.warnings + 1] = found.newest_age > longest_gap and "the newest backup is old. Check cron" or nil
+    return found
+  end,
+}
+
+local function read_answer(answer, why)
+  if answer and answer.ok then return answer.value end
+  return { problem = "quorate cannot list the backups: " .. (why or answer and trim(answer.stderr) or "no machine answers") }
+end
+
+m.known_backups = func {
+  summary = "known_backups(cluster, name) → the reading `backups` of this member, or { problem }",
+  call = function(cluster, name) return read_answer(seen(seen(cluster.state or {}, "backups") or {}, name)) end,
+}
+
+local function find_refusal(found, wanted)
+  local listing = " To list all backups: restic snapshots --tag verified"
+  if not found.list then return found.problem or "quorate cannot list the backups." end
+  if not found.list[1] then
+    return "The repository has no backup for the host " .. found.series .. ", which is SITE-CLUSTER." .. listing
+  end
+  local contents = found.contents
+  if not contents then return "restic cannot read this backup: " .. trim(found.error or "") .. "." .. listing end
+  if contents.format ~= "1" then return "This backup needs a newer version of quorate." end
+  if wanted and not found.wanted then return wanted .. " is no verified backup of " .. found.series .. "." .. listing end
+  return not wanted and contents.run ~= found.list[1].run and "A new backup has just ended. Try again." or nil
+end
+
+m.choose_backup = func {
+  summary = "choose_backup(reading[, id]) → { id, title, time, kib, folders, notes, node, address, previous }, or { refusal }",
+  call = function(answer, wanted)
+    local found = read_answer(answer)
+    local refusal = find_refusal(found, wanted)
+    if refusal then return { refusal = refusal } end
+    local backup, snapshot = copy(found.contents), found.wanted or found.list[1]
+    backup.id, backup.time, backup.previous = snapshot.id, snapshot.time, not wanted and (found.list[2] or {}).id or nil
+    backup.newest_origin = found.list[1].origin
+    backup.title = "the backup " .. backup.id .. " of " .. backup.time .. " (" .. text.bytes(backup.kib * 1024) .. ")"
+    return backup
+  end,
+}
+
+m.describe_doubt = func {
+  summary = "describe_doubt(test_problem, other_doubt, backup) → the question before a restore goes on",
+  call = function(problem, doubt, backup)
+    local older = backup.previous and "\nFor the backup before it, start a new run with --input backup=" .. backup.previous or ""
+    return "the restore despite this result: " .. doubt .. (problem ~= "" and "In the test, " .. problem .. older or "")
+  end,
+}
+
+local function describe_change(member, backups)
+  if member.replaced then return text.few_names(member.replaced) .. " lacks the data of the last backup, so it can be empty." end
+  if member.unused then return "No container mounts " .. text.few_names(member.unused) .. ", which the last backup has." end
+  local is_foreign = backups.restores and member.origins and not contains(member.origins, backups.restores.origin)
+  return is_foreign and "The newest backup is of other data, so this machine's can be empty or old." or nil
+end
+
+m.plan_copy = func {
+  summary = "plan_copy(cluster, backups, reading) → { mode, notes, change } of the next backup, with scripts/measure.sh",
+  call = function(cluster, backups, answer)
+    local member, rows = lib.facts(cluster, cluster.leader), lib.read_rows(answer and answer.stdout or "")
+    if not member.root then return {} end
+    local sizes, spare, staged = read_sizes(rows), lib.first(rows, "spare")
+    local has_room = (tonumber(spare or 0) or 0) + (tonumber(staged or 0) or 0) >= 2 * sum(sizes, "kib") -- also for the test
+    local notes = list{ "Docker calls a paused container unhealthy until its next check, and a proxy can react to this." }
+    notes[#notes + 1] = not backups.is_local and not has_room and "The pause includes the upload of the last changes, because " ..
+      "no local copy fits into " .. member.root .. "." or nil
+    notes[#notes + 1] = describe_outside(sizes, member.root, member.layout.project or "")
+    notes[#notes + 1] = member.lacking and "The backup lacks " .. member.lacking .. "."
+    notes[#notes + 1] = member.failing and "Now, " .. table.concat(member.evidence, ", ") .. "."
+    return { mode = not backups.is_local and has_room and "staged" or "direct", notes = notes,
+             change = describe_change(member, backups) }
+  end,
+}
+
+return m

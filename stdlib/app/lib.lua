@@ -1,0 +1,139 @@
+-- Helpers for the decisions of runbooks/app. A container is an answer of GET /containers/ID/json, or the part of it that
+-- scripts/state.sh prints.
+
+local lib = {}
+
+-- The name of a container that a restore has stopped ends with this.
+lib.former_suffix = ".quorate-before"
+
+-- Scripts and Lua exchange lines whose fields are separated by tabs. The result maps each first field to the rest of its lines.
+function lib.read_rows(text)
+  local rows = {}
+  for _, line in ipairs(lines(text)) do
+    local fields = split(line, "\t")
+    local kind = table.remove(fields, 1) or ""
+    rows[kind] = rows[kind] or list{}
+    table.insert(rows[kind], fields)
+  end
+  return rows
+end
+
+function lib.first(rows, kind) return table.unpack((rows[kind] or {})[1] or {}) end
+
+function lib.key_of(row) return row[1] end
+
+function lib.column(rows, kind) return map(rows[kind] or list{}, lib.key_of) end
+
+-- Each row is a text, or a list of fields.
+function lib.write_rows(rows)
+  return table.concat(map(rows, function(row) return (type(row) == "table" and table.concat(row, "\t") or row) .. "\n" end))
+end
+
+-- Whether the path is this folder, or lies below it.
+function lib.is_within(path, folder) return folder == "/" or string.sub(path .. "/", 1, #folder + 1) == folder .. "/" end
+
+function lib.some(items) return items[1] and items or nil end
+
+function lib.label(container, key)
+  local value = (container.Config.Labels or {})["com.docker." .. key]
+  return value ~= "" and value or nil
+end
+
+function lib.short_name(project, name)
+  return string.sub(name, 1, #project + 1) == project .. "_" and string.sub(name, #project + 2) or name
+end
+
+function lib.service_of(project, container)
+  local in_stack = lib.label(container, "swarm.service.name")
+  return (container.Config.Labels or {})["quorate.service"] or in_stack and lib.short_name(project, in_stack) or
+    lib.label(container, "compose.service") or lib.name_of(container)
+end
+
+-- As list_containers of scripts/lib/machine.sh. An image that Compose has built passes the project's label to any container.
+function lib.belongs_to(project, labels)
+  return labels["com.docker.stack.namespace"] == project or
+    labels["com.docker.compose.project"] == project and labels["com.docker.compose.oneoff"] == "False"
+end
+
+function lib.name_of(container) return string.sub(container.Name, 2) end
+
+function lib.is_former(container) return string.sub(container.Name, -#lib.former_suffix) == lib.former_suffix end
+
+function lib.is_up(container) return contains({ "running", "paused", "restarting" }, container.State.Status) end
+
+-- A swarm keeps the containers of its ended tasks.
+function lib.is_current(container)
+  return not lib.is_former(container) and (lib.is_up(container) or not lib.label(container, "swarm.task.id"))
+end
+
+function lib.is_anonymous(volume) return #volume == 64 and not string.find(volume, "%X") end
+
+function lib.has_socket(container)
+  return any(container.Mounts, function(mount) return string.find(mount.Source or "", "docker%.sock$") ~= nil end)
+end
+
+-- Returns service → condition. Compose 2 writes "db:service_healthy:false,cache:service_started:false".
+function lib.read_needs(container)
+  local needs = {}
+  for service, condition in string.gmatch(lib.label(container, "compose.depends_on") or "", "([^,:]+):?([^,:]*)[^,]*") do
+    needs[service] = condition
+  end
+  return needs
+end
+
+-- The container whose network this one uses.
+function lib.find_network_owner(container, containers)
+  local owner = string.match(container.HostConfig.NetworkMode or "", "^container:(.+)")
+  return owner and find(containers, function(other) return other.Id == owner or other.Name == "/" .. owner end), owner
+end
+
+-- Why a side copy cannot start this container, or nil.
+function lib.explain_untested(container, containers, untested)
+  local host = container.HostConfig
+  if contains(untested, container.service) then return "the site says so" end
+  if lib.has_socket(container) then return "it has the Docker socket" end
+  if host.NetworkMode == "host" then return "it has the network of the machine" end
+  local owner, name = lib.find_network_owner(container, containers)
+  if name and (not owner or lib.explain_untested(owner, {}, untested)) then return "it shares an untested network" end
+  return nil
+end
+
+-- How the container fails, or nil. A container is unhealthy without a failed check from a pause until its next check.
+function lib.describe_failure(container)
+  local state = container.State
+  if state.OOMKilled and state.Status ~= "running" then return "has run out of memory" end
+  if state.Status == "exited" then return "has ended with the status " .. state.ExitCode end
+  if state.Status == "created" then return "has not started" end
+  if state.Status ~= "running" then return "is " .. state.Status end
+  return state.Health and state.Health.Status == "unhealthy" and state.Health.FailingStreak > 0 and "is unhealthy" or nil
+end
+
+-- Returns the declared mounts with the container's anonymous volumes by name, so that a new container gets their data.
+function lib.name_volumes(declared, container)
+  local mounts, binds = declared or list{}, table.concat(container.HostConfig.Binds or {})
+  for _, mount in ipairs(container.Mounts) do
+    if mount.Name and lib.is_anonymous(mount.Name) and not contains(binds, mount.Name) then
+      mounts = filter(mounts, function(other) return other.Target ~= mount.Destination end)
+      mounts[#mounts + 1] = { Type = "volume", Source = mount.Name, Target = mount.Destination, ReadOnly = not mount.RW }
+    end
+  end
+  return mounts
+end
+
+-- The path of a recorded place on a machine with this root folder of Docker.
+function lib.locate(root, place) return place.volume and root .. "/volumes/" .. place.volume .. "/_data" or place.path end
+
+-- The rows by which a machine remembers the data and the services of its last backup or restore. Each restore gives the data a
+-- new origin. `origins` has the machine's own, and that of the backup which it follows.
+function lib.list_known(layout, services, origins)
+  local head = list{ { "known", layout.project or "" }, concat("origins", origins) }
+  return concat(head, layout.data, map(services, function(name) return { "runs", name } end))
+end
+
+-- The answer of this member. It is empty if the member has not answered.
+function lib.facts(cluster, name)
+  local member = cluster.members[name or ""]
+  return member and not member.unreachable and member.value or {}
+end
+
+return lib

@@ -1,0 +1,100 @@
+-- Creates the recorded containers of a Compose project. They keep their labels, so `docker compose up` takes them for its own.
+
+local lib, startup = library "app", library "app/startup"
+local project = {}
+
+local function is_digest(name) return contains(name, "sha256:") end
+
+local function find_image(m, name) return (m:get("/images/" .. name .. "/json") or {}).Id end
+
+-- Returns tag → the image that it names now, or false.
+function project.read_tags(m, record)
+  local tags = {}
+  for _, container in ipairs(record.containers) do
+    local name = container.Config.Image
+    if not is_digest(name) then tags[name] = tags[name] or find_image(m, name) or false end
+  end
+  return tags
+end
+
+-- The tag must name the image of the backup, or the next `compose up` gives the old data a new program. A tag that other
+-- containers use stays, because they would get an old program.
+local function choose_image(m, record, container, notes)
+  local name, wanted = container.Config.Image, record.images[container.Image]
+  local present = find_image(m, name)
+  if present == wanted then return name end
+  local is_shared = present and any(m:get "/containers/json?all=1", function(other)
+    return other.ImageID == present and not lib.is_former { Name = other.Names[1] or "" }
+  end)
+  if not is_digest(name) and not is_shared then
+    m:docker("tag", wanted, name)
+    return name
+  end
+  notes[#notes + 1] = container.service .. " has the image of the backup by its ID. A later docker compose up can give it " ..
+    name .. "."
+  return wanted
+end
+
+-- A port that was bound to the address of the old machine gets that of the new one.
+function project.list_ports(m, record, container)
+  return map(container.HostConfig.PortBindings or {}, function(bindings)
+    return map(bindings, function(binding)
+      return { HostPort = binding.HostPort, HostIp = binding.HostIp == record.address and m.job.address or binding.HostIp }
+    end)
+  end)
+end
+
+local function describe_host(m, record, container)
+  local host, names = copy(container.HostConfig), to_map(record.containers, "Id", lib.name_of)
+  local function rename(value) return (string.gsub(value, "%x+", names)) end
+  for _, key in ipairs { "NetworkMode", "PidMode", "IpcMode" } do host[key] = rename(host[key] or "") end
+  for name, endpoint in pairs(container.NetworkSettings.Networks or {}) do
+    if endpoint.NetworkID == host.NetworkMode then host.NetworkMode = name end
+  end
+  host.VolumesFrom = host.VolumesFrom and map(host.VolumesFrom, rename)
+  host.Mounts, host.PortBindings = lib.name_volumes(host.Mounts, container), project.list_ports(m, record, container)
+  return host
+end
+
+-- Docker derives the other MAC addresses from IP addresses, which change.
+local function describe_endpoints(record, container)
+  return map(container.NetworkSettings.Networks or {}, function(endpoint, name)
+    return { Aliases = endpoint.Aliases, IPAMConfig = endpoint.IPAMConfig, Links = endpoint.Links,
+             DriverOpts = endpoint.DriverOpts, GwPriority = endpoint.GwPriority,
+             MacAddress = (record.networks[name] or {}).Driver == "macvlan" and endpoint.MacAddress or nil }
+  end)
+end
+
+-- Before API 1.44, a new container can have only one network.
+local function create(m, record, container, notes)
+  local body, name, endpoints = copy(container.Config), lib.name_of(container), describe_endpoints(record, container)
+  body.Image, body.HostConfig = choose_image(m, record, container, notes), describe_host(m, record, container)
+  local first = body.HostConfig.NetworkMode == "default" and "bridge" or body.HostConfig.NetworkMode
+  if string.find(first, "^container:") then body.Hostname, body.Domainname, body.ExposedPorts = nil, nil, nil end
+  if body.HostConfig.UTSMode == "host" then body.Hostname = nil end
+  if lib.label(container, "compose.image") == container.Image then
+    body.Labels["com.docker.compose.image"] = record.images[container.Image]
+  end
+  body.NetworkingConfig = { EndpointsConfig = { [first] = endpoints[first] } }
+  m:post("/containers/create?name=" .. name, body, "create the container " .. name)
+  for network, endpoint in pairs(endpoints) do
+    if network ~= first then
+      m:post("/networks/" .. network .. "/connect", { Container = name, EndpointConfig = endpoint }, "connect " .. name)
+    end
+  end
+end
+
+-- Returns sentences for the operator. If no container has started, an earlier attempt can have ended before their networks.
+function project.create_containers(m, record)
+  local notes, present = list{}, filter(m:list(), lib.is_current)
+  if present[1] and all(present, function(container) return container.State.Status == "created" end) then
+    m:docker("rm", map(present, "Id"))
+    present = list{}
+  end
+  for _, container in ipairs(startup.order(record.containers)) do
+    if not contains(map(present, "Name"), container.Name) then create(m, record, container, notes) end
+  end
+  return unique(notes)
+end
+
+return project

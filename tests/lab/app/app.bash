@@ -1,0 +1,50 @@
+# shellcheck shell=bash disable=SC2154
+# app.bash: each test begins with two empty engines, an empty repository, and a site whose member is node1.
+
+# shellcheck source=tests/lab/app/shop.bash
+. "$root/tests/lab/app/shop.bash"
+
+setup_file() {
+	local program
+	for program in restic rclone mariadb; do
+		command -v "$program" >/dev/null || { export WHY_NOT="$program is missing (make deps-lab installs it)"; return; }
+	done
+	"$root/tests/lab/compose" >/dev/null || { export WHY_NOT='Compose 2 cannot be downloaded'; return; }
+	lab_claim "$QUORATE"
+}
+setup() {
+	lab_need
+	lab_up 2 --no-swarm --ssh
+	create_repository
+	use_site node1
+}
+teardown() { [[ ${BATS_TEST_COMPLETED-}${BATS_TEST_SKIPPED-} && -z ${VERBOSE-} ]] || quorate_evidence >&3; }
+teardown_file() { lab_close; }
+
+# ends STATUS COMMAND [WORD...]: types a command of quorate, whose screen must have these words.
+ends() {
+	printf -v screen 'command-%02d' $((++typed))
+	# shellcheck disable=SC2086 # a list of words
+	quorate_as "$screen" $2
+	exits "$screen" "$1" && names "$screen" "${@:3}"
+}
+back_up() { ends 0 'run app/backup --yes' "$@"; }
+
+# Prints the first command that gives a decision, without the program and the site.
+find_next() {
+	said "$screen" | sed -e ':more' -e '/\\$/ { N; s/\\\n */ /; b more' -e '}' |
+		grep -m 1 -oP 'quorate \K(repair|resume|run) .*--(approve|done|attest|discard) .*' | sed 's/ --site [^ ]*//'
+}
+
+# follow_to STATUS: types the printed commands while quorate asks for a decision.
+follow_to() {
+	local line
+	for _ in 1 2 3 4; do
+		[[ $(status_of "$screen") = 5 ]] && line=$(find_next) && [[ $line ]] || break
+		ends "$1" "$line" >/dev/null || true
+	done
+	exits "$screen" "$1"
+}
+
+list_objects() { on "$1" 'docker ps -aq; docker volume ls -q; docker network ls -q; docker images -aq' | sort; }
+keeps_secrets() { ! grep -aE "$RESTIC_PASSWORD|the-token-of-the-shop" "$QUORATE_LAB"/journal.db* "$BATS_FILE_TMPDIR"/*.out; }
