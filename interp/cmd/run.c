@@ -1,5 +1,6 @@
 #include "cmd/cmd.h"
 #include "cmd/new/unlisted.h"
+#include "cmd/routine.h"
 #include "session/advice/unfinished.h"
 #include "session/picture.h"
 #include "session/round.h"
@@ -96,7 +97,7 @@ static int plan_and_execute(struct app *c) {
         const int status = app_report(c);
         return status ? status : EXIT_INVALID;
     }
-    if (!inject(c, &p, &injections)) {
+    if (!inject(c, &p, &injections) || !routine_replace_killed(c, &p)) {
         prepared_free(&p);
         return app_report(c);
     }

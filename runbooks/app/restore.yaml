@@ -92,8 +92,8 @@ steps:
       - id: doubt
         if: steps.test.outputs.problem ~= "" or steps.prepare.outputs.doubt ~= ""
         manual: >-
-          Decide on ${{ app.describe_doubt(steps.test.outputs.problem, steps.prepare.outputs.doubt,
-          vars.backup) }}
+          Go on despite this? ${{ app.describe_doubt(steps.test.outputs.problem,
+          steps.prepare.outputs.doubt, vars.backup) }}
         effect: {}
 
       - id: discard
@@ -127,7 +127,7 @@ steps:
                 <<: *harmless
             outputs: { copies: "${{ steps.exchange.outputs.stdout }}" }
           - id: start
-            title: Start ${{ cluster.name }} on ${{ inputs.node }} with the restored data
+            title: Start ${{ cluster.name }} on ${{ inputs.node }}
             promotes: ${{ inputs.node }}
             uses: app.create
             with: *job
@@ -146,7 +146,7 @@ steps:
                 outputs: { kept: "${{ steps.revert.outputs.stdout }}" }
                 <<: *harmless
               - { id: revive, uses: app.go_back, with: *job }
-            outputs: { summary: "${{ steps.revive.outputs.summary }}" }
+            outputs: { summary: "${{ steps.revive.outputs.summary }}", has_former_data: true }
           - { id: failed, fail: "The restore has failed. ${{ steps.back.outputs.summary }}" }
         outputs: { kept: "${{ steps.data.outputs.copies }}" }
 

@@ -107,10 +107,10 @@ m.choose_backup = func {
 }
 
 m.describe_doubt = func {
-  summary = "describe_doubt(test_problem, other_doubt, backup) → the question before a restore goes on",
+  summary = "describe_doubt(test_problem, other_doubt, backup) → what a person must know before a restore goes on",
   call = function(problem, doubt, backup)
     local older = backup.previous and "\nFor the backup before it, start a new run with --input backup=" .. backup.previous or ""
-    return "the restore despite this result: " .. doubt .. (problem ~= "" and "In the test, " .. problem .. older or "")
+    return doubt .. (problem ~= "" and "In the test, " .. problem .. older or "")
   end,
 }
 

@@ -177,7 +177,7 @@ local labels = { alone = "alone", down = "down", unknown = "unknown" }
 functions.picture = func {
   summary = "picture(cluster) → one line, such as \"db2 (leader), db3; down: db1\"",
   call = function(c)
-    if c.is_solo then return solo.picture(c) .. (c.is_discarded and ", with the restored data" or "") end
+    if c.is_solo then return solo.picture(c) end
     local all, leaders = list{}, members.with_role(c, "leading")
     for _, member in ipairs(sorted(keys(c.members))) do
       local m = c.members[member]

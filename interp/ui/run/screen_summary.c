@@ -103,6 +103,8 @@ static enum outcome outcome_of_later_loss(const struct run *r, const struct item
     enum outcome outcome = r->ended && r->outcome == OUT_OK ? OUT_OK : OUT_SKIPPED;
     for (struct map_iter i = map_iter(r->items); outcome != OUT_OK && map_next(&i);) {
         const struct item *it = i.value;
+        if (it->outcome == OUT_OK && val_get_bool(it->outputs, "has_former_data", false)) /* a rescue has put the data back */
+            return OUT_SKIPPED;
         if (!item_may_have_changed(it))
             continue;
         const struct step *st = it->fan->step;

@@ -45,7 +45,7 @@ local function list_lacking(m, member, containers)
   return unique(lacking)
 end
 
--- The files for scripts/copy.sh, by name.
+-- The name and the text of each file for scripts/copy.sh.
 local function list_orders(m, record, lacking, origins)
   local layout = record.layout
   local writers = filter(record.containers, function(container)
@@ -53,12 +53,13 @@ local function list_orders(m, record, lacking, origins)
   end)
   local healthy = filter(writers, function(container) return (container.State.Health or {}).Status == "healthy" end)
   local head = { "backup", 1, m.ctx.run.id, m.job.node, m.job.address or "", m.root, layout.project or "" }
-  return map({
+  local files = map({
     images = unique(map(record.containers, "Image")), writers = map(writers, "Id"), healthy = map(healthy, "Id"),
     written = keys(layout.written), known = lib.list_known(layout, record.expected, origins), origin = take(origins, 1),
     expected = concat(layout.ids, values(map(layout.written, function(identity, path) return identity .. " " .. path end))),
     summary = concat(list{ head }, map(lacking, function(what) return { "lacks", what } end)),
-  }, lib.write_rows)
+  }, function(rows, name) return list{ name, lib.write_rows(rows) } end)
+  return concat(table.unpack(values(files)))
 end
 
 return action {
@@ -86,8 +87,9 @@ return action {
                      architecture = m.info.Architecture, address = with.job.address }
     for _, name in ipairs(member.layout.volumes) do record.volumes[name] = get_present(m, "/volumes/" .. name) end
     local origins = list{ member.origins[1] or ctx.run.id, with.follows }
-    local files = list_orders(m, record, concat(list_lacking(m, member, containers), unsaved), origins)
-    files.paths, files["quorate/record.json"] = member.paths, json.encode(record, { indent = true })
-    for name, content in pairs(files) do m:write(m.work .. "/" .. name, content) end
+    local orders = list_orders(m, record, concat(list_lacking(m, member, containers), unsaved), origins)
+    m:write(m.work .. "/quorate/record.json", json.encode(record, { indent = true }))
+    m:run_script([[cd "$1"; shift; while [ $# != 0 ]; do printf %s "$2" >"$1"; shift 2; done]],
+                 m.work, "paths", member.paths, orders)
   end,
 }

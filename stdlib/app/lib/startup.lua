@@ -3,7 +3,7 @@
 local lib, text = library "app", library "common/text"
 local startup = {}
 
-local steady_ms = 5000 -- without a health check, a service must run for this long
+local steady_ms = 5000 -- without a health check or a restore_check, a service must run for this long
 local slow_start_ms = 540000 -- the extra time for a container that keeps running, but is not healthy yet
 local masking = library "app/mask.sh"
 local checking = masking .. [[
@@ -33,7 +33,7 @@ local function judge(s, container)
   local start = container.Id .. state.StartedAt
   s.since[start] = s.since[start] or now
   if state.Health then return state.Health.Status ~= "healthy" and "fails its health check" or nil end
-  return now - s.since[start] < steady_ms and "does not keep running" or nil
+  return now - s.since[start] < steady_ms and not s.checks[container.service] and "does not keep running" or nil
 end
 
 local function run_check(s, container)

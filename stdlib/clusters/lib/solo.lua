@@ -49,7 +49,7 @@ local function advise_outage(c, name)
   if c.unknown[1] then return unread.advise_each(c, c.unknown) end
   if m.unreachable then
     return "Start the machine of " .. text.few_names(lost[1] and lost or { name }) .. ", or repair the network to it. " ..
-      "If it is lost, add an empty machine to `members`, and run " .. suggest "repair"
+      "If it is lost, add an empty machine to `members`, and run quorate repair."
   end
   if lost[1] then return "Start the machine of " .. text.few_names(lost) .. " if you can, because this loses nothing.", true end
   if members.is_empty(c, m) then return nil, true end
@@ -103,7 +103,8 @@ function solo.picture(c)
     return members.is_empty(c, m) and "empty" or "stopped"
   end
   local all = values(map(c.members, function(m, name) return { name = name, state = label(m) } end))
-  return (members.with_role(c, "leading")[1] and "runs on " or "") .. text.members(all)
+  local running = c.is_discarded and "runs with the restored data on " or "runs on "
+  return (members.with_role(c, "leading")[1] and running or "") .. text.members(all)
 end
 
 return solo

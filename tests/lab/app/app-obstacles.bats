@@ -5,6 +5,7 @@
 bats_require_minimum_version 1.5.0
 load ../scenario
 load app
+load ../crash
 
 @test "an empty volume never becomes the newest backup, and missing containers need no restore" {
 	start_plain_shop node1
@@ -48,6 +49,7 @@ load app
 	order node1 2
 	containers=$(docker_on node1 ps --format '{{.ID}} {{.Names}}')
 	ends 1 'run app/restore --yes --discard node1' 'too old'
+	names_not "$screen" perhaps
 	same '7 7' ask_shop node1 audit
 	same "$containers" docker_on node1 ps -a --format '{{.ID}} {{.Names}}'
 	same always docker_on node1 inspect -f '{{.HostConfig.RestartPolicy.Name}}' shop-web-1
@@ -86,8 +88,8 @@ load app
 		echo "/dev/lost /var/tmp/shop ext4 nofail" >>/etc/fstab'
 	ends 1 'run app/restore --yes --attest node1 --discard node1' 'port 8080' 'other also mounts' /var/tmp/media /etc/fstab
 	on node2 'docker rm -f other; mkdir /var/tmp/media; sed -i /lost/d /etc/fstab'
-	ends 5 'resume last --retry --yes' /var/tmp/disk
-	follow_to 0
+	ends 5 'resume last --retry --yes' 'has files in /var/tmp/disk' '--done restore.doubt'
+	ends 0 'resume last --done restore.doubt --yes'
 	is_whole node2 5
 	same $'bound\nlinked\nanonymous\none' docker_on node2 exec shop-beside-1 cat /{bound,linked,anonymous}/file /one.conf
 	same 999 in_web node2 stat -c %u /bound
@@ -113,6 +115,57 @@ load app
 	echo RESTIC_PASSWORD=wrong >"$QUORATE_LAB/restic.env"
 	ends 4 'run app/backup --yes' 'wrong password'
 	ends 1 'check --live'
+}
+
+@test "a stack keeps its anonymous volume on the way back, and its finished job does not run again" {
+	import_images node1 shop
+	docker_on node1 swarm init --advertise-addr "$(address_of node1)"
+	on node1 "mkdir -p $folder/{uploads,flags}; docker stack deploy --resolve-image never -c - shop" <<-END
+		version: "3.8"
+		services:
+		  seed:
+		    image: lab/sleep
+		    command: [sh, -c, "echo ran >>/flags/seed"]
+		    volumes: ["$folder/flags:/flags"]
+		    deploy: { endpoint_mode: dnsrr, restart_policy: { condition: none } }
+		  web:
+		    image: shop
+		    volumes: ["$folder/uploads:/uploads", "$folder/flags:/flags"]
+		    ports: [{ target: 80, published: 8080, mode: host }]
+		    deploy: { endpoint_mode: dnsrr }
+	END
+	use_site node1 "exclude: [$folder/flags], restore_check: { web: test ! -e /flags/broken }"
+	await_shop node1
+	order node1 2
+	back_up
+	order node1 2
+	on node1 "touch $folder/flags/broken"
+	ends 1 'run app/restore --yes --discard node1' restore_check
+	same '4 4' ask_shop node1 audit
+	on node1 "rm $folder/flags/broken"
+	ends 0 'run app/restore --yes --discard node1'
+	until_ 30 same '2 2' ask_shop node1 audit
+	same ran on node1 cat "$folder/flags/seed"
+}
+
+@test "a removed service and a restore that was given up do not spoil the next restore" {
+	start_shop node1 <<<'services: { spare: { image: lab/sleep } }'
+	order node1 2
+	back_up
+	on node1 'docker rm -f shop-spare-1; docker run -d --name child -l com.docker.compose.project=shop lab/sleep'
+	back_up 'spare has no container' 'the container child'
+	order node1 2
+	on node1 "echo '# later' >>$folder/compose.yaml"
+	quorate_start first run app/restore --yes --discard node1
+	once first 600 says first 'start +restore.switch.start'
+	slay first all
+	ends 0 "unlock $(last_run '.run // empty' | head -n 1) --yes"
+	ends 4 'run app/backup --yes'
+	ends 0 'run app/restore --yes --discard node1'
+	same '2 2' ask_shop node1 audit
+	same '' on node1 "grep later $folder/compose.yaml"
+	same $'4\n# later' on node1 "cd $folder; cat uploads.quorate-before-*/4; tail -n 1 compose.yaml.quorate-before-*"
+	same true docker_on node1 inspect -f '{{.State.Running}}' child
 }
 
 @test "the drills pass, and restic alone returns a file, a volume and the definitions" {

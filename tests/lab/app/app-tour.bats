@@ -32,6 +32,8 @@ load app
 	use_site node2
 	refuses former-member app/restore
 	use_site 'node1, node2'
+	ends 5 'plan app/restore'
+	(($(said "$screen" | wc -l) <= 30))
 	ends 5 repair app/restore
 	follow_to 0
 	names "$screen" "MAIL of web"
@@ -49,6 +51,9 @@ load app
 	await_shop node1
 	ends 1 diagnose 'compose -p shop down'
 	refuses runs app/backup
+	# With its own site and journal, the old machine knows nothing of the restore.
+	use_site node1
+	refuses same-data app/backup --store "sqlite:$BATS_TEST_TMPDIR/own.db"
 }
 
 @test "a stack comes back on a machine without a swarm, with its secret and its config" {

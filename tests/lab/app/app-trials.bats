@@ -25,7 +25,8 @@ disturb() {
 	quorate_end "$screen"
 }
 
-choose() { local words=("${@:2}"); echo "${words[$(roll "$1" $(($# - 1)))]}"; }
+# choose NAME WORD...: the rounds take the words in turn. HOW=kill or HOW=power gives each round this fault.
+choose() { local words=("${@:2}"); echo "${words[($(roll "$1" 99) + round) % ${#words[@]}]}"; }
 
 @test "PostgreSQL, MariaDB, SQLite and uploads come back from one instant, from a remote repository" {
 	serve_repository "$BATS_FILE_TMPDIR/server.pid"
@@ -78,13 +79,12 @@ choose() { local words=("${@:2}"); echo "${words[$(roll "$1" $(($# - 1)))]}"; }
 	if (($(roll remote 2))); then serve_repository "$BATS_FILE_TMPDIR/server.pid"; use_site node1; fi
 	start_plain_shop node1
 	for ((round = 0; round < ${KILLS:-2}; round++)); do
-		how=kill
-		((round % 2)) || how=power
+		how=${HOW:-$(choose how kill power)}
 		order node1 1
-		disturb "$how" "$(choose "backup $round" record copy pause pause tidy)" 'run app/backup --yes'
+		disturb "$how" "$(choose backup record copy pause)" 'run app/backup --yes'
 		until_ 60 is_whole node1 $((round + 1))
 		back_up
-		disturb "$how" "$(choose "test $round" fetch try try tidy)" 'run app/test-restore --yes'
+		disturb "$how" "$(choose test fetch try tidy)" 'run app/test-restore --yes'
 		until_ 60 is_whole node1 $((round + 1))
 		ends 0 'run app/test-restore --yes'
 		same shop-web-1 docker_on node1 ps -a --format '{{.Names}}'
@@ -99,10 +99,9 @@ choose() { local words=("${@:2}"); echo "${words[$(roll "$1" $(($# - 1)))]}"; }
 	order node1 3
 	back_up
 	for ((round = 0; round < ${KILLS:-2}; round++)); do
-		how=kill
-		((round % 2)) || how=power
+		how=${HOW:-$(choose how kill power)}
 		order node1 2
-		disturb "$how" "$(choose "restore $round" fetch try prepare stage stop stop exchange exchange start start finish)" \
+		disturb "$how" "$(choose restore fetch try prepare stage stop exchange start finish)" \
 			'run app/restore --yes --discard node1'
 		for _ in 1 2 3; do
 			ends 0 diagnose >/dev/null || true

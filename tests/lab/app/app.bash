@@ -18,7 +18,7 @@ setup() {
 	create_repository
 	use_site node1
 }
-teardown() { [[ ${BATS_TEST_COMPLETED-}${BATS_TEST_SKIPPED-} && -z ${VERBOSE-} ]] || quorate_evidence >&3; }
+teardown() { [[ ${BATS_TEST_COMPLETED-}${BATS_TEST_SKIPPED-} && -z ${VERBOSE-} ]] || quorate_evidence | sed 's/^/# /' >&3; }
 teardown_file() { lab_close; }
 
 # ends STATUS COMMAND [WORD...]: types a command of quorate, whose screen must have these words.
