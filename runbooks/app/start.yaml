@@ -13,7 +13,7 @@ preconditions:
     message: ${{ inputs.node }} has no stopped container with its data. Run diagnose.
 steps:
   - id: start
-    title: Start ${{ table.concat(app.facts(cluster, inputs.node).startable or {}, ", ") }}
+    title: Start ${{ table.concat(app.facts(cluster, inputs.node).startable, ", ") }}
     uses: app.start
     with:
       job: ${{ app.job(site.nodes, cluster.name, cluster.with, inputs.node) }}

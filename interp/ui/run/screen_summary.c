@@ -140,12 +140,12 @@ static void print_gone(struct arena *a, const struct run *r, struct style s, str
         const char *cluster = st->def ? val_cstr(val_at(val_get(st->def->decl, "changes"), 0)) : NULL;
         const bool is_consent = cluster && val_get(it->outputs, "later_loss");
         const enum outcome outcome = is_consent ? outcome_of_later_loss(r, it, cluster) : it->outcome;
-        if (outcome == OUT_SKIPPED)
-            continue;
         if (is_consent) {
             val_map_set(a, discarded, cluster, val_null());
             text = later_loss_text(it->outputs, text);
         }
+        if (outcome == OUT_SKIPPED)
+            continue;
         text = outcome != OUT_OK ? arena_printf(a, "perhaps %s", text) : text;
         text = it->undone == OUT_OK ? arena_printf(a, "%s, unless its undo steps have restored it", text) : text;
         if (!val_get(named, text))

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Copies the paths that app.record has chosen. Only a snapshot with the tag `verified` counts as a backup. With MODE=staged, both
 # passes write into a local repository, so the pause does not wait for the network.
+# shellcheck source-path=SCRIPTDIR/lib
 set -e
 . ./lib/restic.sh # include
 . ./lib/leftovers.sh # include

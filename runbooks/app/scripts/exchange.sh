@@ -64,7 +64,7 @@ revert() {
   sync -f "$(find_existing "$target")"
   if [ "$volume" = - ]; then rm -rf "$kept"; else docker volume rm -f "$volume" >/dev/null; fi
   rm -rf "$new"
-  ! exists "$failed" || echo "The restored $target is in $failed."
+  ! exists "$failed" || echo "The data of the failed restore is in $failed."
 }
 
 # each_folder FUNCTION: calls it with the variables of each row.

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Reads the rows `path` and `skip`, and prints the rows for app.plan_copy. A walk through all files can take minutes, so the sizes
 # are those of the last backup if it had the same paths.
+# shellcheck source-path=SCRIPTDIR/lib
 set -e
 . ./lib/restic.sh # include
 

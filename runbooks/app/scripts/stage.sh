@@ -1,6 +1,7 @@
 #!/bin/sh
 # Puts each restored folder or file on the disk of its place, so that the exchange needs only renames. It also adds the files that
 # are missing, such as the project's folder on a new machine. It reads the rows of app.prepare, and writes those of exchange.sh.
+# shellcheck source-path=SCRIPTDIR/lib
 set -e
 . ./lib/fetch.sh # include
 

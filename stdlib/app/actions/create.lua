@@ -29,16 +29,11 @@ local function find_old_address(m, record)
   return found[1] and "The old address " .. record.address .. " is still in " .. text.names(found, 20) .. "."
 end
 
-return action {
+return action(machine.declare {
   summary = "Create and start the containers or services of the fetched backup, and wait until they work",
   describe = "start the restored application, and run its health checks and restore_check",
-  inputs = { job = machine.job_input },
-  outputs = { kept = { type = "string", description = "what differs from the backup" } },
-  changes = list{},
-  on_unknown = "again",
-  effect = function() return { kept = "" } end,
-  run = function(ctx, with)
-    local m = machine.open(ctx, with.job)
+  outputs = { kept = "what differs from the backup" },
+  run = function(ctx, with, m)
     local record = m:read_record()
     local notes = (record.stack and stack.create_services or project.create_containers)(m, record)
     local problem = startup.run(m, { containers = record.containers, services = record.services, checks = with.job.checks,
@@ -52,4 +47,4 @@ return action {
     m:write(m.work .. "/problem", lib.write_rows(list{ problem and { "problem", problem } })) -- for the postcondition
     return { kept = table.concat(notes, "\n") }
   end,
-}
+})

@@ -6,17 +6,14 @@ cd "$1"
 sync .
 rm -rf "$(realpath -m restore/data)" restore/data restore/quorate restore/loaded]]
 
-return action {
+return action(machine.declare {
   summary = "End a restore: accept the restored data, keep the former containers as images, and delete the fetched backup",
   describe = "keep the former containers as images, and delete the fetched backup",
-  inputs = { job = machine.job_input, member = { type = "map", required = true, description = "from app.facts" },
+  inputs = { member = { type = "map", required = true, description = "from app.facts" },
              follows = { type = "string", description = "the origin of the newest backup" } },
-  outputs = { kept = { type = "string", description = "what stays of the former containers" } },
-  changes = list{},
-  on_unknown = "again",
-  effect = function() return { kept = "" } end,
-  run = function(ctx, with)
-    local m, folder, image = machine.open(ctx, with.job), "before-" .. ctx.run.id, "quorate-before-" .. ctx.run.id
+  outputs = { kept = "what stays of the former containers" },
+  run = function(ctx, with, m)
+    local folder, image = "before-" .. ctx.run.id, "quorate-before-" .. ctx.run.id
     local layout = with.member.layout or ctx.fail("quorate could not read the application on " .. with.job.node)
     if m:read(m.former_file) then
       local origins = list{ ctx.run.id, with.follows }
@@ -40,4 +37,4 @@ return action {
     end
     return { kept = table.concat(kept, "\n") }
   end,
-}
+})

@@ -8,16 +8,11 @@ local function revive(m, container)
          "update " .. lib.name_of(container))
 end
 
-return action {
+return action(machine.declare {
   summary = "Start the containers or services again that app.stop has stopped",
   describe = "start the former application again",
-  inputs = { job = machine.job_input },
-  outputs = { summary = { type = "string", description = "the state of the application" } },
-  changes = list{},
-  on_unknown = "again",
-  effect = function() return { summary = "" } end,
-  run = function(ctx, with)
-    local m = machine.open(ctx, with.job)
+  outputs = { summary = "the state of the application" },
+  run = function(_, _, m)
     local former = m:read_json(m.former_file)
     if not former then return { summary = "The application has its former data." } end
     local notes, present = list{ "" }, map(stack.list_services(m), function(service) return service.Spec.Name end)
@@ -37,4 +32,4 @@ return action {
     return { summary = "The application has its former data again" .. (problem and ", but " .. problem or ".") ..
                table.concat(notes, " ") }
   end,
-}
+})

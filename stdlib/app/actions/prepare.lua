@@ -29,18 +29,12 @@ local function list_orders(layout)
   return rows
 end
 
-return action {
+return action(machine.declare {
   summary = "Check that the fetched backup fits this machine, and create the networks, volumes and secrets that are missing",
   describe = "check ports and mounts, and create missing networks and volumes",
-  inputs = { job = machine.job_input,
-             had_data = { type = "boolean", required = true, description = "whether the plan has named this machine's data" } },
-  outputs = { doubt = { type = "string", description = "what a person must decide, or empty" },
-              kept = { type = "string", description = "what differs from the backup" } },
-  changes = list{},
-  on_unknown = "again",
-  effect = function() return { doubt = "", kept = "" } end,
-  run = function(ctx, with)
-    local m = machine.open(ctx, with.job)
+  inputs = { had_data = { type = "boolean", required = true, description = "whether the plan has named this machine's data" } },
+  outputs = { doubt = "what a person must decide, or empty", kept = "what differs from the backup" },
+  run = function(ctx, with, m)
     local record = m:read_record()
     obstacles.refuse(m, record, obstacles.examine(m, record))
     local obstacle = record.stack and stack.find_obstacle(m, record)
@@ -61,4 +55,4 @@ return action {
     return { kept = table.concat(notes, "\n"), doubt = names[1] and not with.had_data and with.job.node .. " has files in " ..
       text.few_names(names) .. ", which can be newer than the backup. The restore moves them aside. " or "" }
   end,
-}
+})

@@ -39,7 +39,8 @@ local function list_lacking(m, member, containers)
     for _, place in ipairs(member.layout.places) do
       local mount = obstacles.find_overlap(other, place.path, place.volume, m.root)
       lacking[#lacking + 1] = mount and mount.RW and labels["com.docker.compose.oneoff"] ~= "True" and
-        "a pause of the container " .. string.sub(other.Names[1], 2) .. ", which can write to " .. (mount.Name or mount.Source) or nil
+        "a pause of the container " .. string.sub(other.Names[1], 2) .. ", which can write to " ..
+        (mount.Name or mount.Source) or nil
     end
   end
   return unique(lacking)
@@ -62,17 +63,14 @@ local function list_orders(m, record, lacking, origins)
   return concat(table.unpack(values(files)))
 end
 
-return action {
+return action(machine.declare {
   summary = "Write the definitions and the secrets of an application into a private folder on its machine",
   describe = "record the containers, networks, volumes and secrets",
-  inputs = { job = machine.job_input, member = { type = "map", required = true, description = "from app.facts" },
+  inputs = { member = { type = "map", required = true, description = "from app.facts" },
              follows = { type = "string", description = "the origin of the newest backup" },
              accept_new = { type = "boolean", default = false, description = "as in app/backup" } },
-  changes = list{},
-  on_unknown = "again",
-  effect = function() end,
-  run = function(ctx, with)
-    local m, member = machine.open(ctx, with.job), with.member
+  run = function(ctx, with, m)
+    local member = with.member
     if not member.runs or member.refusal or (member.replaced or member.unused) and not with.accept_new then
       ctx.fail("The application has changed since the plan. Start this runbook again")
     end
@@ -92,4 +90,4 @@ return action {
     m:run_script([[cd "$1"; shift; while [ $# != 0 ]; do printf %s "$2" >"$1"; shift 2; done]],
                  m.work, "paths", member.paths, orders)
   end,
-}
+})

@@ -1,14 +1,10 @@
 local machine, startup = library "app/machine", library "app/startup"
 
-return action {
+return action(machine.declare {
   summary = "Start the stopped or paused containers of these services, and wait until they work",
   describe = "start ${services}",
-  inputs = { job = machine.job_input, services = { type = "list", required = true, description = "their names" } },
-  changes = list{},
-  on_unknown = "again",
-  effect = function() end,
-  run = function(ctx, with)
-    local m = machine.open(ctx, with.job)
+  inputs = { services = { type = "list", required = true, description = "their names" } },
+  run = function(ctx, with, m)
     local containers = filter(m:list(), lib.is_current)
     for _, container in ipairs(containers) do
       if container.State.Paused and contains(with.services, container.service) then m:docker("unpause", container.Id) end
@@ -17,4 +13,4 @@ return action {
                                      name_of = function(container) return container.Id end })
     if problem then ctx.fail(problem) end
   end,
-}
+})

@@ -36,16 +36,11 @@ local function stop_containers(m, former, only_restored)
   end
 end
 
-return action {
+return action(machine.declare {
   summary = "Stop an application for a restore, and keep its containers and definitions",
   describe = "stop the application, and keep its definitions",
-  inputs = { job = machine.job_input,
-             only_restored = { type = "boolean", default = false, description = "only remove what the restore has created" } },
-  changes = list{},
-  on_unknown = "again",
-  effect = function() end,
-  run = function(ctx, with)
-    local m = machine.open(ctx, with.job)
+  inputs = { only_restored = { type = "boolean", default = false, description = "only remove what the restore has created" } },
+  run = function(_, with, m)
     local former = m:read_json(m.former_file)
     if with.only_restored and not former then return end
     if not former then
@@ -58,4 +53,4 @@ return action {
     if m.info.Swarm.ControlAvailable then remove_services(m) end
     stop_containers(m, former, with.only_restored)
   end,
-}
+})

@@ -116,17 +116,12 @@ local function try(m, record, tested)
   }), true
 end
 
-return action {
+return action(machine.declare {
   summary = "Start the fetched backup of an application as a side copy, and test it",
   describe = "start a side copy without a network, and run its health checks and restore_check",
-  inputs = { job = machine.job_input, may_fail = { type = "boolean", default = false, description = "only return a problem" } },
-  outputs = { problem = { type = "string", description = "empty if the test has passed" },
-              summary = { type = "string", description = "what was tested, and what not" } },
-  changes = list{},
-  on_unknown = "again",
-  effect = function() return { problem = "", summary = "" } end,
-  run = function(ctx, with)
-    local m = machine.open(ctx, with.job)
+  inputs = { may_fail = { type = "boolean", default = false, description = "only return a problem" } },
+  outputs = { problem = "empty if the test has passed", summary = "what was tested, and what not" },
+  run = function(ctx, with, m)
     local record, tested, omitted = m:read_record(), list{}, ""
     local problem, has_started, unchecked
     for _, service in ipairs(unique(concat(record.expected, keys(with.job.checks)))) do
@@ -140,11 +135,11 @@ return action {
     local has_failed = problem ~= nil and has_started == true
     problem = problem or unchecked and "the restore_check of " .. unchecked .. " cannot run."
     if problem and not with.may_fail then
-      ctx.fail("In the side copy, " .. problem .. omitted .. "\nIf a service needs the network or a device, add it to `untested`.")
+      ctx.fail("In the side copy, " .. problem .. omitted .. "\nA service that needs a network or a device can be `untested`.")
     end
     if with.may_fail then m:write(m.work .. "/test-result", has_failed and "failed" or "") end
     if has_failed then problem = problem .. "\nThe restore will not go back if this happens again." end
     local proof = tested[1] and "From the backup alone, " .. startup.describe(unique(map(tested, "service")), with.job.checks)
     return { problem = problem or "", summary = (proof or "The files and the images of the backup are readable.") .. omitted }
   end,
-}
+})

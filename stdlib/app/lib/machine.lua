@@ -7,8 +7,6 @@ local machine = {}
 
 local write_script = [[umask 077; mkdir -p "${1%/*}"; cat >"$1.part"; sync "$1.part"; mv "$1.part" "$1"; sync "${1%/*}"]]
 
-machine.job_input = { type = "map", required = true, description = "from app.job" }
-
 -- Returns the result of ctx.exec. Only a command that could not run to its end fails the action.
 function machine.try(m, argv, options)
   options = options or {}
@@ -93,7 +91,7 @@ function machine.read_record(m)
 end
 
 -- Returns the object `m`, which has all functions of this file.
-function machine.open(ctx, job)
+local function open(ctx, job)
   local m = { ctx = ctx, job = job }
   for name, value in pairs(machine) do m[name] = value end
   m.info = m:get "/info"
@@ -104,6 +102,17 @@ function machine.open(ctx, job)
     ctx.fail("A later run has replaced this one on " .. job.node .. ". Start this runbook again")
   end
   return m
+end
+
+-- Completes the keys of an action. It gets the input `job`, can be repeated, and has only texts as outputs. `run` gets `m`.
+function machine.declare(fields)
+  local run, outputs = fields.run, fields.outputs or {}
+  fields.inputs, fields.changes, fields.on_unknown = fields.inputs or {}, list{}, "again"
+  fields.inputs.job = { type = "map", required = true, description = "from app.job" }
+  fields.outputs = map(outputs, function(description) return { type = "string", description = description } end)
+  fields.effect = function() return map(outputs, function() return "" end) end
+  fields.run = function(ctx, with) return run(ctx, with, open(ctx, with.job)) end
+  return fields
 end
 
 return machine

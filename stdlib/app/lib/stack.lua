@@ -118,7 +118,7 @@ end
 
 -- A new service would run its finished job again. Returns a sentence for such a service.
 function stack.create_service(m, spec, has_run)
-  if spec.Mode.ReplicatedJob or spec.Mode.GlobalJob then return "The job " .. spec.Name .. " returns with the next deployment." end
+  if spec.Mode.ReplicatedJob or spec.Mode.GlobalJob then return "The job " .. spec.Name .. " needs a new deployment." end
   local is_held = not has_run and ((spec.TaskTemplate.RestartPolicy or {}).Condition or "any") ~= "any" and spec.Mode.Replicated
   if is_held then spec.Mode.Replicated.Replicas = 0 end
   m:post("/services/create", spec, "create the service " .. spec.Name)

@@ -93,23 +93,29 @@ choose() { local words=("${@:2}"); echo "${words[($(roll "$1" 99) + round) % ${#
 	ask_restic check --no-lock --read-data
 }
 
-@test "after a kill or a power cut in a restore, the printed commands end with the restored data" {
+@test "after a kill or a power cut in a restore, the printed commands end with the restored or the untouched data" {
 	crash_seed
 	start_plain_shop node1
 	order node1 3
 	back_up
+	order node1 2
 	for ((round = 0; round < ${KILLS:-2}; round++)); do
 		how=${HOW:-$(choose how kill power)}
-		order node1 2
 		disturb "$how" "$(choose restore fetch try prepare stage stop exchange start finish)" \
 			'run app/restore --yes --discard node1'
 		for _ in 1 2 3; do
 			ends 0 diagnose >/dev/null || true
-			line=$(said "$screen" | grep -m 1 -oP 'quorate \Kresume \S+( --retry)?') || break
+			line=$(said "$screen" | sed 's/ --site [^ ]*//' | grep -m 1 -oP 'quorate \Kresume \S+( --retry)?') || break
 			ends 0 "$line --yes" >/dev/null || follow_to 0 || true
 		done
 		exits "$screen" 0
-		until_ 30 same '3 3' ask_shop node1 audit
-		same $((round + 1)) count on node1 "ls $folder/uploads.quorate-before-*/5"
+		await_shop node1
+		if [[ $(last_run 'select(.type == "run.ended").exit' | tail -n 1) != 0 ]]; then
+			same '5 5' ask_shop node1 audit
+			continue
+		fi
+		same '3 3' ask_shop node1 audit
+		order node1 2
+		same $((++restores)) count on node1 "ls $folder/uploads.quorate-before-*/5"
 	done
 }

@@ -46,6 +46,7 @@ watch_disk() {
 }
 
 # Reads the rows `path` and `skip`, and prints a row "size KIB PATH" for each path. A restore fills the holes of sparse files.
+# shellcheck disable=SC2216 # `-X -` reads the patterns
 measure_paths() (
   rows=$(cat)
   printf '%s\n' "$rows" | sed -n "s/^path$tab//p" | while IFS= read -r path; do
