@@ -35,13 +35,15 @@ const char *remedy_text(struct arena *a, const struct remedy_line *r) {
     return val_len(r->nodes) ? arena_printf(a, "On %s, %s", few_names(a, r->nodes, "and"), r->advice) : r->advice;
 }
 
-static void add_remark(struct arena *a, struct map *all, struct remark remark, const char *node) {
+static void add_remark(struct arena *a, struct map *all, struct remark remark, const char *node, const char *part) {
     struct buf key = BUF_INIT;
     const char *before = node ? arena_strdup(a, remark.before) : without_period(a, remark.before);
     const char *after = without_period(a, remark.after ? remark.after : "");
     buf_printf(&key, "%d %s\n%s\n%s", remark.is_problem, before, after, remark.risk && !remark.is_problem ? remark.risk : "");
     if (remark.risk && remark.cluster)
         buf_printf(&key, "\n%s", remark.cluster);
+    if (remark.is_warning && part) /* a row does not refer to warnings above, so another cluster would look safe */
+        buf_printf(&key, "\n%s", part);
     if (remark.risk && node && remark.line) /* the text must show which member needs which line */
         buf_printf(&key, "\n%s\n%s", remark.advice, remark.line);
     struct remark *kept = map_get(all, key.data);
@@ -63,9 +65,9 @@ static void add_remark(struct arena *a, struct map *all, struct remark remark, c
 }
 
 void row_add_remark(struct report *r, struct row *row, struct remark remark, const char *node) {
-    add_remark(r->arena, remark.is_warning ? row->warnings : row->remarks, remark, node);
+    add_remark(r->arena, remark.is_warning ? row->warnings : row->remarks, remark, node, row->part);
     if (remark.is_problem)
-        add_remark(r->arena, r->causes, remark, node);
+        add_remark(r->arena, r->causes, remark, node, row->part);
 }
 
 bool report_has_refusal(const struct report *r, const char *sentence) {
