@@ -10,7 +10,7 @@ cases:
     expect: { exit: 1, order: [backup.tidy] }
   - name: a stopped application gets no backup
     set: { app.members.node1.role: down }
-    expect: { verdict: refused, check: runs }
+    expect: { verdict: refused, check: runs, message: no running container }
   - name: a mount that the backup would lack refuses it
     set: { app.members.node1.value.refusal: web writes to media }
     expect: { verdict: refused, check: complete }

@@ -27,7 +27,9 @@ vars:
 preconditions:
   - id: runs
     check: cluster.leader ~= nil and not app.is_replaced(cluster, vars.node)
-    message: The application must run on exactly one machine, with its newest data. Run diagnose.
+    message: >-
+      ${{ cluster.leading[1] and "The application runs twice, or with replaced data"
+      or "quorate sees no running container of the application" }}. Run diagnose.
   - id: complete
     check: app.facts(cluster, vars.node).refusal == nil
     message: ${{ app.facts(cluster, vars.node).refusal }}

@@ -113,7 +113,7 @@ steps:
       - id: switch
         steps:
           - id: data
-            title: Stop ${{ cluster.name }} on ${{ inputs.node }}, and set its data aside
+            title: Replace ${{ cluster.name }} on ${{ inputs.node }}, and keep any former data
             fences: ${{ inputs.node }}
             steps:
               - id: stage
@@ -151,11 +151,12 @@ steps:
         outputs: { kept: "${{ steps.data.outputs.copies }}" }
 
       - id: finish
-        title: Keep the former containers as images, and clean up
+        title: Clean up
+        note: ${{ vars.had_data and "The former containers are kept as images." or nil }}
         uses: app.finish
         with:
           <<: *job
-          member: ${{ app.facts(cluster, inputs.node) }}
+          layout: ${{ app.facts(cluster, inputs.node).layout }}
           follows: ${{ vars.backup.newest_origin }}
         outputs: { removed: "${{ inputs.node }}: ${{ steps.test.outputs.fetched }}" }
 postconditions:

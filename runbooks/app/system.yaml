@@ -64,8 +64,8 @@ faults:
     repair: app/restore
     causes: docker compose down -v, a new anonymous volume, or a folder that was moved.
     remedy: >-
-      If the former data still exists, put it back. If the present data is right, run app/backup
-      with --input accept_new=true.
+      If the data was only moved, put it back. If it is lost, restore the backup. To go on without
+      it, run app/backup with --input accept_new=true.
   - if: value.runs and value.failing
     message: a service does not work
     repair: app/restore

@@ -113,7 +113,8 @@ local function add_advice(member, project, is_stack, folder)
     member.advice = "Its data is still there, so deploy it again" ..
       (folder ~= "" and " with docker compose up -d in " .. folder or "") .. "."
   end
-  member.stop = is_stack and "docker stack rm " .. project or "docker compose -p " .. project .. " down"
+  -- The removal of a stack would delete its anonymous volumes and its secrets.
+  member.stop = not is_stack and "docker compose -p " .. project .. " down" or nil
   if not member.has_containers then member.evidence = list{ "no project or stack " .. project } end
 end
 

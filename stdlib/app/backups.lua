@@ -63,7 +63,8 @@ m.parse_backups = func {
     found.restores = { runbook = "app/restore", age = found.newest_age, is_on_members = found.is_local, origin = all[1].origin,
                        evidence = "The backup " .. all[1].id .. " is from " .. all[1].time,
                        advice = "If the present data is right, run app/backup with --input accept_new=true." }
-    found.warnings[1] = found.is_local and "the repository is on this machine, and would be lost with it" or nil
+    found.warnings[1] = found.is_local and
+      "the repository is on this machine, and would be lost with it. To cover this loss, use a remote repository" or nil
     found.warnings[#found.warnings + 1] = found.newest_age > longest_gap and "the newest backup is old. Check cron" or nil
     return found
   end,

@@ -30,6 +30,8 @@ local exceptions = {
   { "stdlib/swarm/lib/overlay_mtu.lua", "docker network rm" },
   -- These texts are scripts that actions run.
   { "stdlib/swarm/lib/engine_control.lua", "rm -rf" },
+  { "stdlib/app/actions/stop.lua", "xargs -r docker rm" },
+  { "stdlib/app/actions/finish.lua", "restore/data restore/quorate" },
 }
 
 -- A script is no advice, because a step runs it, and the plan shows this step.

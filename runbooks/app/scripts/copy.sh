@@ -198,5 +198,5 @@ read_back
 forget_drafts
 rm unfinished
 await_health
-echo "The backup $backup has $((kib / 1024)) MB. Clients waited for $((tenths / 10)).$((tenths % 10)) s."
+echo "The backup $backup has $(((kib + 1023) / 1024)) MB. Clients waited for $((tenths / 10)).$((tenths % 10)) s."
 sed -n "s/^lacks$tab\\(.*\\)/It lacks \\1./p" summary

@@ -6,7 +6,8 @@ local search_script = [[
 address=$1
 shift
 timeout 20 find "$@" -maxdepth 3 -name '*.quorate-*' -prune -o -type f -size -256k -exec grep -lIwFs -- "$address" {} + |
-  sort -u | head -n 100]]
+  sort -u | head -n 100
+]]
 
 -- Values can be secrets, so the result has only names.
 local function find_old_address(m, record)

@@ -1,20 +1,21 @@
 local machine = library "app/machine"
 
 local remove_script = [[
-cd "$1"
+cd "$1" || exit
 [ ! -d switch ] || mv -T switch "$2"
 sync .
-rm -rf "$(realpath -m restore/data)" restore/data restore/quorate restore/loaded]]
+rm -rf "$(realpath -m restore/data)" restore/data restore/quorate restore/loaded
+]]
 
 return action(machine.declare {
   summary = "End a restore: accept the restored data, keep the former containers as images, and delete the fetched backup",
   describe = "keep the former containers as images, and delete the fetched backup",
-  inputs = { member = { type = "map", required = true, description = "from app.facts" },
+  inputs = { layout = { type = "map", description = "from app.facts" },
              follows = { type = "string", description = "the origin of the newest backup" } },
   outputs = { kept = "what stays of the former containers" },
   run = function(ctx, with, m)
     local folder, image = "before-" .. ctx.run.id, "quorate-before-" .. ctx.run.id
-    local layout = with.member.layout or ctx.fail("quorate could not read the application on " .. with.job.node)
+    local layout = with.layout or ctx.fail("quorate could not read the application on " .. with.job.node)
     if m:read(m.former_file) then
       local origins = list{ ctx.run.id, with.follows }
       m:write(m.home .. "/known", lib.write_rows(lib.list_known(layout, m:read_record().expected, origins)) ..

@@ -131,6 +131,10 @@ return action(machine.declare {
       if why then omitted = omitted .. " Not tested: " .. service .. " (" .. why .. ")." else tested = concat(tested, own) end
       if why and with.job.checks[service] and not contains(with.job.untested, service) then unchecked = service end
     end
+    for _, service in ipairs(unique(map(record.containers, "service"))) do
+      local is_judged = contains(record.expected, service) or with.job.checks[service]
+      if not is_judged then omitted = omitted .. " Not tested: " .. service .. " (a job, or stopped)." end
+    end
     if tested[1] then problem, has_started = try(m, record, startup.order(tested)) end
     local has_failed = problem ~= nil and has_started == true
     problem = problem or unchecked and "the restore_check of " .. unchecked .. " cannot run."

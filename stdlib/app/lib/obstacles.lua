@@ -13,7 +13,8 @@ for path; do
 done
 findmnt -ln -o TARGET | sed 's/^/mounted\t/'
 findmnt --fstab -ln -o TARGET 2>/dev/null | sed -n 's,^/.,listed\t&,p'
-cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$4 == "0A" { sub(/:/, "\t", $2); print "listens\t" $2 }']]
+cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$4 == "0A" { sub(/:/, "\t", $2); print "listens\t" $2 }'
+]]
 
 function obstacles.list_others(m)
   return filter(m:get "/containers/json?all=1", function(other)

@@ -82,8 +82,8 @@ local function add_mount(found, service, mount)
     obstacle = "a copy that quorate has kept"
   end
   if obstacle and mount.RW then
-    found.refusal = service .. " writes to " .. name .. ", which is " .. obstacle .. ". Move this data, or add " .. name ..
-      " to `exclude`."
+    local remedy = file and obstacle == file.kind and "Run diagnose." or "Move this data, or add " .. name .. " to `exclude`."
+    found.refusal = service .. " writes to " .. name .. ", which is " .. obstacle .. ". " .. remedy
   elseif obstacle then
     found.lacking[name] = obstacle
   else

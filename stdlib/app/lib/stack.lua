@@ -11,7 +11,8 @@ for view in '' $(grep -ls '^dockerd' /proc/[0-9]*/comm | sed 's/comm$/root/'); d
   [ ! -f "$view$1" ] || exec cp -p "$view$1" "$2"
 done
 echo "a task has no file for $2" >&2
-exit 1]]
+exit 1
+]]
 
 function stack.list_services(m)
   return filter(m.info.Swarm.ControlAvailable and m:get "/services" or list{}, function(service)

@@ -11,6 +11,10 @@ load ../crash
 	start_plain_shop node1
 	order node1 5
 	back_up
+	on node1 "mv $folder/uploads $folder/moved"
+	refuses complete app/backup
+	names_not refusal "Move this data"
+	on node1 "mv $folder/moved $folder/uploads"
 	compose node1 down
 	ends 1 'repair --yes' 'compose up' "$folder"
 	refuses data-is-lost app/restore

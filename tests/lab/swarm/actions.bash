@@ -3,7 +3,10 @@
 # `quorate doc`, so the last test of actions.bats or actions-folder.bats fails until each new action or input has a test.
 
 # The family `host` needs no engine. tests/cases/cli/host-*.case and rolling-restart.bats test its actions.
-actions() { "$QUORATE" doc | awk '/^library: actions$/ { on = 1 } !NF { on = 0 } on && /^  [a-z]/ && !/^  host\./ { print $1 }'; }
+# The actions of `app` work only inside its runbooks, which the files in ../app run.
+actions() {
+	"$QUORATE" doc | awk '/^library: actions$/ { on = 1 } !NF { on = 0 } on && /^  [a-z]/ && !/^  (host|app)\./ { print $1 }'
+}
 
 # actions-folder.bats tests these actions. actions.bats tests all others, so a new action always belongs to one of the two files.
 folder_actions() {
