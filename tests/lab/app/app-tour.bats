@@ -53,7 +53,8 @@ load app
 	refuses runs app/backup
 	# With its own site and journal, the old machine knows nothing of the restore.
 	use_site node1
-	refuses same-data app/backup --store "sqlite:$BATS_TEST_TMPDIR/own.db"
+	sed -i s/journal.db/own.db/ "$QUORATE_LAB/site.yaml"
+	refuses same-data app/backup
 }
 
 @test "a stack comes back on a machine without a swarm, with its secret and its config" {

@@ -47,4 +47,6 @@ follow_to() {
 }
 
 list_objects() { on "$1" 'docker ps -aq; docker volume ls -q; docker network ls -q; docker images -aq' | sort; }
-keeps_secrets() { ! grep -aE "$RESTIC_PASSWORD|the-token-of-the-shop" "$QUORATE_LAB"/journal.db* "$BATS_FILE_TMPDIR"/*.out; }
+keeps_secrets() {
+	run -1 grep -raE "$RESTIC_PASSWORD|the-token-of-the-shop" "$QUORATE_LAB"/journal.db* "$BATS_FILE_TMPDIR"/*.out
+}
