@@ -42,7 +42,7 @@ static void add_remark(struct arena *a, struct map *all, struct remark remark, c
     buf_printf(&key, "%d %s\n%s\n%s", remark.is_problem, before, after, remark.risk && !remark.is_problem ? remark.risk : "");
     if (remark.risk && remark.cluster)
         buf_printf(&key, "\n%s", remark.cluster);
-    if (remark.is_warning && part) /* a row does not refer to warnings above, so another cluster would look safe */
+    if (remark.is_warning && !remark.risk && part) /* a warning is printed once, so another cluster would look safe */
         buf_printf(&key, "\n%s", part);
     if (remark.risk && node && remark.line) /* the text must show which member needs which line */
         buf_printf(&key, "\n%s\n%s", remark.advice, remark.line);
