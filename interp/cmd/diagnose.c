@@ -201,7 +201,8 @@ bool diagnosis_has_part(const struct diagnosis *d, const struct seen *s) {
 const char *diagnosis_untested(struct app *c, const struct diagnosis *d) {
     struct val *names = val_map_new(c->arena);
     for (const struct seen *s = d->seen.parts; s < d->seen.parts + d->seen.n; s++)
-        if (diagnosis_has_part(d, s) && is_examined(d, s->part.name) && layer_exists(c->lib, s->part.name))
+        if (diagnosis_has_part(d, s) && is_examined(d, s->part.name) && layer_exists(c->lib, s->part.name) &&
+            !(s->part.cluster && s->part.cluster->is_solo)) /* this is an application */
             val_map_set(c->arena, names, layer_name(c->lib, s->part.name), val_null());
     if (c->world || c->site->nhealth || val_len(d->wrong) || !val_len(names))
         return NULL;

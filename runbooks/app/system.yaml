@@ -41,6 +41,7 @@ timeout: 30s
 parse: app.parse_member(value.rows, cluster.name, cluster.with)
 
 leads: value.runs
+follows: never
 down: value.runs == false
 position: value.has_data and 1 or 0
 history: '"app"'

@@ -113,8 +113,9 @@ local function add_advice(member, project, is_stack, folder)
     member.advice = "Its data is still there, so deploy it again" ..
       (folder ~= "" and " with docker compose up -d in " .. folder or "") .. "."
   end
-  -- The removal of a stack would delete its anonymous volumes and its secrets.
-  member.stop = not is_stack and "docker compose -p " .. project .. " down" or nil
+  -- `compose down` and `stack rm` would lose anonymous volumes, and the files outside the mounts.
+  member.stop = not is_stack and "docker stop $(docker update --restart=no $(docker ps -qf label=com.docker.compose.project=" ..
+    project .. "))" or nil
   if not member.has_containers then member.evidence = list{ "no project or stack " .. project } end
 end
 
@@ -150,7 +151,7 @@ m.parse_member = func {
     local has_its_data = not (member.replaced or member.unmounted or member.is_restoring or found.is_missing)
     member.started_by = has_its_data and member.startable and "app/start" or nil
     member.origins = not member.is_restoring and list{ lib.first(rows, "origins") } or nil
-    member.stack, member.start_problem = is_stack and project or nil, lib.first(rows, "problem")
+    member.stack, member.start_problem = is_stack and lib.column(rows, "service") or nil, lib.first(rows, "problem")
     return member
   end,
 }

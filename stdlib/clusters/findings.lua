@@ -475,7 +475,7 @@ findings.server_log = finding {
 }
 
 findings.no_reserve = finding {
-  summary = "The cluster cannot lose another member",
+  summary = "The cluster cannot lose another member, or its leader has lost the majority",
   causes = { "Other members are down or do not follow, or the cluster has too few members." },
   remedy = "Repair the other members, or add a member. Stop no member until then.",
   severity = "warning",
@@ -488,7 +488,13 @@ findings.no_reserve = finding {
     local why = c.kind == "primary" and "no member follows " .. c.leader or
       #members.voters(c, members.works) .. " of " .. members.size(c) .. " members work, and " ..
        members.needed(c) .. " are needed"
-    return list{ { what = name .. " cannot lose another member: " .. why } }
+    local is_lost = c.kind == "majority" and #members.voters(c, members.works) < members.needed(c)
+    if not is_lost then return list{ { what = name .. " cannot lose another member: " .. why } } end
+    -- A machine that is silent for quorate can still reach the leader.
+    local is_sure = #members.voters(c, function(m) return members.works(m) or m.unreachable end) < members.needed(c) and
+      members.describe_outage(c)
+    return list{ { what = name .. (is_sure and " has" or " can have") .. " lost its majority: " .. why,
+                   evidence = list{ c.leader .. " says that it leads, but it cannot commit writes without a majority." } } }
   end,
 }
 

@@ -47,8 +47,8 @@ const struct field cluster_fields[] = {
     {"parallel", F_INT, false, "how many members are asked at the same time (default 16)", NULL, NULL},
     {"leads", F_EXPR, true, "whether the member leads. Reads stdout, stderr, body, status or value. A match is enough", NULL,
      NULL},
-    {"follows", F_EXPR, false, "whether the member follows a leader, and is connected to it now. Only a system of the kind "
-                               "primary can omit it: one member then runs, and the others are spare", NULL, NULL},
+    {"follows", F_EXPR, true, "whether the member follows a leader, and is connected to it now. With the kind primary, the "
+                              "word never says that one member runs, and that the others are spare", NULL, NULL},
     {"down", F_EXPR, false, "whether the answer proves that the member does not run", NULL, NULL},
     {"position", F_EXPR, false, "how much data the member has: a number, a list such as {term, index}, or a map from "
                                 "texts to independent counters. For the GTID domain 1, write p[\"1\"], because p[1] makes a list",
@@ -149,13 +149,18 @@ void cluster_add_fact(struct loading *ld, struct site_cluster *c, const char *na
     c->facts[c->nfacts++] = (struct cluster_fact){.name = name, .expr = e};
 }
 
+static bool is_solo(const struct val *v) {
+    return !strcmp(val_get_str(v, "follows", ""), "never") && !strcmp(val_get_str(v, "kind", ""), "primary");
+}
+
 static void read_facts(struct loading *ld, struct site_cluster *c, const struct val *v) {
     static const char *const keys[] =
         {"parse", "leads", "follows", "down", "position", "history", "forks", "at_least", "started", "eligible", "voters"};
     const struct val *faults = val_get(v, "faults");
     c->facts = arena_array(ld->arena, struct cluster_fact, sizeof keys / sizeof *keys + val_len(faults));
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
-        cluster_add_fact(ld, c, keys[i], val_get(v, keys[i]));
+        if (strcmp(keys[i], "follows") != 0 || !is_solo(v))
+            cluster_add_fact(ld, c, keys[i], val_get(v, keys[i]));
     for (size_t i = 0; i < val_len(faults); i++)
         cluster_add_fact(ld, c, arena_printf(ld->arena, "fault %zu", i + 1), val_get(val_at(faults, i), "if"));
 }
@@ -166,8 +171,6 @@ static void check_evidence_keys(struct loading *ld, const struct val *v) {
     for (size_t i = 0; i < sizeof needs / sizeof *needs; i++)
         if (val_get(v, needs[i][0]) && !val_get(v, needs[i][1]))
             err_add(ld->err, val_pair(v, needs[i][0])->mark, "misplaced-key", "'%s' needs '%s'", needs[i][0], needs[i][1]);
-    if (!val_get(v, "follows") && (!ld->asked->system || strcmp(val_get_str(v, "kind", ""), "primary") != 0))
-        err_add(ld->err, v->mark, "missing-key", "%s needs the key 'follows'", ld->rb->name);
     if (val_get(v, "voters") && strcmp(val_get_str(v, "kind", ""), "majority") != 0)
         err_add(ld->err, val_pair(v, "voters")->mark, "misplaced-key", "'voters' needs 'kind: majority'");
 }
@@ -294,7 +297,7 @@ static void read_cluster(struct loader *l, const struct val_pair *entry, const s
         c->description = val_map_with(a, c->description, "has_history", val_bool(a, true));
     if (val_get(p->val, "at_least"))
         c->description = val_map_with(a, c->description, "has_bounds", val_bool(a, true));
-    c->is_solo = !val_get(p->val, "follows");
+    c->is_solo = is_solo(p->val);
     if (c->is_solo)
         c->description = val_map_with(a, c->description, "is_solo", val_bool(a, true));
     c->probe = library_get(l->lib, arena_printf(a, "%s.members", p->key), DEF_PROBE, p->mark, err);

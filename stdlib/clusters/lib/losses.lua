@@ -139,9 +139,10 @@ function lib.restore_discards(c, loss)
     local m = c.members[name]
     local absence = m.unreachable and "it cannot be reached, and " or "it "
     local key_count = members.facts(m).keys
-    local origin = m.position and not c.is_solo and " from " .. members.data_text(c, m) .. members.evidence_suffix(m) or ""
+    local origin = m.position and " from " .. members.data_text(c, m) .. members.evidence_suffix(m) or ""
     if key_count then origin = " from " .. key_count .. text.plural(key_count, " key", " keys") end
-    found[name] = absence .. "goes back in time" .. origin .. (i == 1 and ". The restore loses " .. loss or "")
+    local change = c.is_solo and "is replaced by the backup" or "goes back in time" .. origin
+    found[name] = absence .. change .. (i == 1 and ". The restore loses " .. loss or "")
   end
   return found
 end

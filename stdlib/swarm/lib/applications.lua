@@ -3,6 +3,7 @@
 local memory, text = library "clusters/memory", library "common/text"
 local applications = {}
 
+-- `stack` has the names of the services, if the application is a stack.
 local function list_members(state)
   local found = list{}
   for _, name in ipairs(keys(state)) do
@@ -32,7 +33,7 @@ function applications.warn_of_volumes(state)
   local stacks = filter(list_members(state), "stack")
   local names = keys(filter(seen(state.swarm, "services") or {}, function(service, name)
     return service.local_volume and not library "swarm/objects".is_of_product("services", name) and
-      not any(stacks, function(member) return string.sub(name, 1, #member.stack + 1) == member.stack .. "_" end)
+      not any(stacks, function(member) return contains(member.stack, name) end)
   end))
   return names[1] and "a backup of the swarm lacks the local volumes of " .. text.few_names(names) .. ". For a stack on one " ..
     "machine, add a cluster with the system app (quorate doc app)"

@@ -49,12 +49,22 @@ load app
 	"$lab" heal node1
 	"$lab" start node1
 	await_shop node1
-	ends 1 diagnose 'compose -p shop down'
+	ends 1 diagnose 'docker stop'
+	stop=$(said "$screen" | xargs -d '\n' | grep -o 'docker *stop.*))')
 	refuses runs app/backup
 	# With its own site and journal, the old machine knows nothing of the restore.
 	use_site node1
 	sed -i s/journal.db/own.db/ "$QUORATE_LAB/site.yaml"
 	refuses same-data app/backup
+	# The advice keeps each container, and outlasts a boot.
+	objects=$(docker_on node1 ps -aq)
+	on node1 "$stop"
+	"$lab" kill node1
+	"$lab" start node1
+	same '' docker_on node1 ps -q
+	same "$objects" docker_on node1 ps -aq
+	use_site 'node1, node2'
+	ends 0 diagnose
 }
 
 @test "a stack comes back on a machine without a swarm, with its secret and its config" {
