@@ -47,7 +47,8 @@ LIBOBJ := $(filter-out $(MAIN),$(OBJ)) $(OUT)/embedded.o $(SCRIPTS:%.c=$(OUT)/%.
 # Files to embed in the binary: the library, the runbooks, the HTML templates, and texts for `quorate doc` and `quorate new`. The list is sorted, so that its
 # order is the same on every machine.
 EMBED := $(shell { find -L stdlib runbooks -type f \( -name '*.lua' -o -name '*.yaml' -o -name '*.sh' \); \
-    find interp/cmd/new/skeleton -type f; find runbooks/examples -type f ! -name '.*' ! -name '*~'; \
+    find interp/cmd/new/skeleton -type f; \
+    find runbooks/examples -type f \( -name .gitignore -o ! -name '.*' \) ! -name '*~'; \
     ls runbooks/COOKBOOK.md interp/runbook/*.yaml interp/session/*/*.yaml interp/cmd/*/*.yaml interp/ui/html/*.html \
         interp/ui/html/*.css; } 2>/dev/null | LC_ALL=C sort -u)
 # Runs before format 1.7 continue with the runbooks of their release. These are embedded as stdlib/released/VERSION.
@@ -405,7 +406,11 @@ bench: $(BIN) $(BENCH)
 	@tests/bench/run $(BIN) $(BENCH)
 	@$(if $(filter-out ssh,$(T)),:,$(MAKE) bench-ssh)
 
-.PHONY: bench-ssh bench-live bench-switchover bench-restore bench-recovery bench-app
+.PHONY: bench-ssh bench-live bench-switchover bench-restore bench-recovery bench-app bench-journal
+bench-journal: $(BIN) deps-test
+	@.ci/install 'To measure memory' time
+	@tests/bench/journal $(BIN)
+
 bench-app: $(BIN) deps-lab
 	@.ci/install 'To measure memory' time
 	@tests/bench/app $(BIN)
@@ -547,6 +552,7 @@ define HELP
   make bench-recovery  recoveries of each system beside the bare commands of its manual; T=etcd selects one. It needs root
   make bench-restore   a restore of PostgreSQL beside pgBackRest's own commands, on a lab host. It needs root
   make bench-app       a backup and a restore of an application beside restic's own commands. It needs root
+  make bench-journal   the memory and the time of commands with 10, 1,000 and 10,000 runs in the journal
   make bench-live      the time and the logins of check --live, for 100 hosts and 50 runbooks
   make picture         renew the picture of a report in README.md
   make objs            compile all sources without linking; DIRS="base value" limits the folders

@@ -64,6 +64,24 @@ const char *arena_shell_word(struct arena *a, const char *s) {
     return at == end ? put_in_quotes(a, s) : put_in_printf(a, redact_str(a, s)); /* escapes would hide a secret from the mask */
 }
 
+/* Between double quotes, no escape keeps bash from expanding `!` (bash(1), QUOTING). */
+static const char *put_in_fewest_quotes(struct arena *a, const char *text) {
+    if (!strchr(text, '\''))
+        return put_in_quotes(a, text);
+    struct buf singly = BUF_INIT, doubly = BUF_INIT;
+    for (const char *s = text; *s; s++) {
+        const bool begins = s == text || s[-1] == '\'', ends = !s[1] || s[1] == '\'';
+        if (*s == '\'')
+            buf_adds(&singly, "\\'");
+        else
+            buf_printf(&singly, "%s%c%s", begins ? "'" : "", *s, ends ? "'" : "");
+        buf_printf(&doubly, "%s%s%c%s", s == text ? "\"" : "", strchr("$`\"\\", *s) ? "\\" : "", *s, s[1] ? "" : "\"");
+    }
+    const bool is_double = doubly.len < singly.len && !strchr(text, '!');
+    buf_done(is_double ? &singly : &doubly);
+    return keep_text(a, is_double ? &doubly : &singly);
+}
+
 /* The form $'…' makes control characters visible (POSIX.1-2024, "Dollar-Single-Quotes"). */
 const char *quote_for_shell(struct arena *a, const char *text, bool is_first_word) {
     static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-./:@%+,=";
@@ -82,7 +100,7 @@ const char *quote_for_shell(struct arena *a, const char *text, bool is_first_wor
             buf_printf(&b, "\\%03o", *c);
         else
             buf_printf(&b, "%s%c", *c == '\'' || *c == '\\' ? "\\" : "", *c);
-    const char *quoted = is_visible ? put_in_quotes(a, text) : arena_printf(a, "$'%s'", b.data);
+    const char *quoted = is_visible ? put_in_fewest_quotes(a, text) : arena_printf(a, "$'%s'", b.data);
     buf_done(&b);
     return quoted;
 }

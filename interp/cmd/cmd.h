@@ -52,6 +52,9 @@ int cmd_capture(struct app *c);
 const struct val *capture_world(struct app *c);
 bool capture_save(struct app *c, const char *path);
 int cmd_runs(struct app *c);
+int runs_prune(struct app *c);
+/* Whether `quorate runs` lists the run with this first record, which may be NULL. */
+bool run_is_listed(const struct app *c, const struct event *first);
 int cmd_show(struct app *c);
 int cmd_report(struct app *c);
 int cmd_unlock(struct app *c);

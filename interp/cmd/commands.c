@@ -50,7 +50,7 @@ const struct command_info command_infos[] = {
      LANGUAGE | OPT_REV | OPT_INPUT | DECISIONS | OPT_VERBOSE | OPT_OUTPUT | OPT_YES | OPT_STORE | OPT_PARALLEL | OPT_ANSWER |
          OPT_UNDO | OPT_BECAUSE, 1, 1, cmd_undo, GROUP_CLUSTER},
     {"runs", "", "List the runs of the site in the journal, the newest first.",
-     OPT_SITE | OPT_STORE | OPT_OUTPUT, 0, 0, cmd_runs, GROUP_JOURNAL},
+     OPT_SITE | OPT_STORE | OPT_OUTPUT | OPT_PRUNE, 0, 0, cmd_runs, GROUP_JOURNAL},
     {"show", "RUN", "Show what happened in a run. RUN is the ID of the run, or 'last' for the site's newest run.",
      LANGUAGE | OPT_STORE | OPT_OUTPUT | OPT_VERBOSE | OPT_FOLLOW, 1, 1, cmd_show, GROUP_JOURNAL},
     {"doc", "[NAME]", "Explain a runbook, a finding, an action or a file format. Without a name, print a list. For an unknown "
@@ -148,6 +148,9 @@ const struct option_info option_infos[] = {
      "accept a plan that can break this rule (recorded in the journal), or for check --live the ID of a warning"},
     {"seed", 0, "N", OPT_SEED, KIND_TEXT, offsetof(struct options, seed),
      "the seed for the random numbers of a rehearsal, or for --crashes"},
+    {"prune", 0, "AGE", OPT_PRUNE, KIND_TEXT, offsetof(struct options, prune),
+     "delete the runs that are older than this, such as 90d. The newest and the unfinished runs stay"},
+    {"dry-run", 0, NULL, OPT_PRUNE, KIND_FLAG, offsetof(struct options, dry_run), "only show what --prune would delete"},
     {"crashes", 0, "N|all", OPT_DRILL, KIND_TEXT, offsetof(struct options, crashes),
      "repeat each case, kill its run at N records of the journal, and resume it. Each repeatable step also runs twice"},
     {"case", 0, "TEXT", OPT_DRILL, KIND_TEXT, offsetof(struct options, only_case),

@@ -11,8 +11,6 @@
 #include <string.h>
 #include <unistd.h>
 
-const char routine_reason[] = "its process has died, and a later run replaces it";
-
 static bool is_harmless(const struct runbook *rb) {
     for (size_t i = 0; i < rb->nall; i++) {
         const struct step *st = rb->all[i];
@@ -37,9 +35,9 @@ static bool has_ended(const struct unfinished *u) {
 static void roll_back(struct app *c, const char *run) {
     char *id = arena_strdup(c->arena, run);
     struct app undo = {.arena = c->arena, .err = err_new(c->arena), .argc = 1, .argv = &id, .env_secrets = c->env_secrets,
-                       .style = style_for(stderr, c->opt.color),
+                       .style = style_for(stderr, c->opt.color), .replaces_routine = true,
                        .opt = {.site = c->opt.site, .store = c->opt.store, .library = c->opt.library, .yes = true,
-                               .because = routine_reason}};
+                               .because = "its process has died, and a later run replaces it"}};
     const int output = fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0);
     if (output < 0)
         return;

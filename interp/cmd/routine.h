@@ -5,9 +5,6 @@
 #include "session/prepare/prepare.h"
 #include "session/session.h"
 
-/* The --because of the rollback below. It also runs without any step, because it must end the run. */
-extern const char routine_reason[];
-
 /* Rolls back the killed run of this routine runbook, if a rollback can only run its `always` steps and remove its locks. It first
  * waits for the commands of that run. After a failure, the lock of that run refuses the new one. The cleanup can change the
  * state, so *p is planned again. Returns false if this planning has an error. */

@@ -3,6 +3,7 @@
 #include "base/clock.h"
 #include "session/drilled.h"
 #include "store/spool.h"
+#include "store/walk.h"
 #include "ui/run/screens.h"
 #include "ui/terminal/out.h"
 #include "value/json.h"
@@ -36,7 +37,7 @@ void correct_ends(struct app *c, struct event **events, size_t n) {
 }
 
 /* Returns the last record of a run. If this record could name the wrong step, returns a corrected copy. */
-static struct event *last_corrected(struct app *c, struct store *s, const char *id, struct event *last) {
+static const struct event *last_corrected(struct app *c, struct store *s, const char *id, const struct event *last) {
     struct event **events;
     size_t n;
     if (!may_blame_another(last) || !read_events(c, s, id, &events, &n) || !n)
@@ -45,19 +46,14 @@ static struct event *last_corrected(struct app *c, struct store *s, const char *
     return events[n - 1];
 }
 
-static const struct event *first_of(struct app *c, const struct store_run *r) {
-    struct event *first;
-    return r->summary && event_parse(c->arena, r->summary, strlen(r->summary), &first, err_new(c->arena)) ? first : NULL;
-}
-
 static bool has_site(const struct app *c) {
     return c->site && c->site->src;
 }
 
 /* Without a site file, the command has no site that could select runs. A run without a readable record may be of any site. */
-static bool is_selected(struct app *c, const struct store_run *r) {
-    const struct event *first = has_site(c) ? first_of(c, r) : NULL;
-    return !first || (!strcmp(val_get_str(first->data, "site", "local"), c->site->name) && !drill_is_foreign(c, first));
+bool run_is_listed(const struct app *c, const struct event *first) {
+    return !first || !has_site(c) ||
+           (!strcmp(val_get_str(first->data, "site", "local"), c->site->name) && !drill_is_foreign(c, first));
 }
 
 /* Returns "USER@HOST". */
@@ -76,30 +72,32 @@ static void add_origin(struct arena *a, struct val *m, const struct event *first
     }
 }
 
-static void print_run(struct app *c, struct store *s, const struct store_run *r, bool json) {
-    struct err *quiet = err_new(c->arena);
-    struct event *first = NULL, *last = NULL;
-    const bool ok = r->summary && event_parse(c->arena, r->summary, strlen(r->summary), &first, quiet) && r->last &&
-                    event_parse(c->arena, r->last, strlen(r->last), &last, quiet);
+static void print_run(struct app *c, const struct run_walk *w, const struct event *first, bool json) {
+    struct arena *a = w->arena;
+    struct store *s = w->store;
+    const struct store_run *r = w->run;
+    struct err *quiet = err_new(a);
+    const struct event *last = event_of(a, r->last);
+    const bool ok = first && last;
     const bool ended = ok && last->type == EV_RUN_ENDED;
     const char *outcome = !r->records ? "no records" : !ok ? "unreadable" : ended ? val_get_str(last->data, "outcome", "?") : "no end";
     const struct store_owner *by = NULL;
-    const bool is_running = ok && !ended && s->ops->owner(s, r->id, c->arena, &by, quiet) && by && owner_life(by) != OWNER_GONE;
+    const bool is_running = ok && !ended && s->ops->owner(s, r->id, a, &by, quiet) && by && owner_life(by) != OWNER_GONE;
     if (json) {
-        struct val *m = val_map_new(c->arena);
-        val_map_set(c->arena, m, "type", val_str(c->arena, "run"));
-        val_map_set(c->arena, m, "run", val_str(c->arena, r->id));
-        val_map_set(c->arena, m, "outcome", val_str(c->arena, outcome));
-        val_map_set(c->arena, m, "records", val_int(c->arena, r->records));
+        struct val *m = val_map_new(a);
+        val_map_set(a, m, "type", val_str(a, "run"));
+        val_map_set(a, m, "run", val_str(a, r->id));
+        val_map_set(a, m, "outcome", val_str(a, outcome));
+        val_map_set(a, m, "records", val_int(a, r->records));
         if (ok) {
-            val_map_set(c->arena, m, "runbook", val_str(c->arena, val_get_str(first->data, "runbook", "?")));
-            val_map_set(c->arena, m, "started", val_int(c->arena, first->at));
-            add_origin(c->arena, m, first);
+            val_map_set(a, m, "runbook", val_str(a, val_get_str(first->data, "runbook", "?")));
+            val_map_set(a, m, "started", val_int(a, first->at));
+            add_origin(a, m, first);
         }
         if (is_running)
-            val_map_set(c->arena, m, "running", val_bool(c->arena, true));
+            val_map_set(a, m, "running", val_bool(a, true));
         if (ended)
-            val_map_set(c->arena, m, "exit", val_int(c->arena, val_get_int(last->data, "exit", EXIT_JOURNAL)));
+            val_map_set(a, m, "exit", val_int(a, val_get_int(last->data, "exit", EXIT_JOURNAL)));
         out_json(stdout, m, JSON_COMPACT);
         return;
     }
@@ -107,7 +105,7 @@ static void print_run(struct app *c, struct store *s, const struct store_run *r,
         last = last_corrected(c, s, r->id, last);
     struct buf b = BUF_INIT;
     style_add(&b, c->style, LOOK_BOLD, r->id, 22);
-    style_add(&b, c->style, LOOK_PLAIN, ok ? time_text(c->arena, first->at) : "", 22);
+    style_add(&b, c->style, LOOK_PLAIN, ok ? time_text(a, first->at) : "", 22);
     if (is_running)
         style_add(&b, c->style, LOOK_WARN, "running", 11);
     else if (ended && (event_is_pause(last) || val_get_int(last->data, "exit", 0) == EXIT_POSTCONDITION))
@@ -116,8 +114,8 @@ static void print_run(struct app *c, struct store *s, const struct store_run *r,
         style_add(&b, c->style, ended && !val_get_int(last->data, "exit", EXIT_JOURNAL) ? LOOK_GOOD : LOOK_BAD, outcome, 11);
     style_add(&b, c->style, LOOK_PLAIN, ok ? val_get_str(first->data, "runbook", "?") : "", 28);
     const char *site = ok && !has_site(c) ? val_get_str(first->data, "site", "local") : "local";
-    const char *where = strcmp(site, "local") ? arena_printf(c->arena, " for %s", site) : "";
-    style_add(&b, c->style, LOOK_PLAIN, ok ? arena_printf(c->arena, "by %s%s  ", starter_of(c->arena, first), where) : "", 0);
+    const char *where = strcmp(site, "local") ? arena_printf(a, " for %s", site) : "";
+    style_add(&b, c->style, LOOK_PLAIN, ok ? arena_printf(a, "by %s%s  ", starter_of(a, first), where) : "", 0);
     style_add(&b, c->style, LOOK_DIM, ended ? val_get_str(last->data, "message", "") : "", 0);
     out_printf(stdout, "%s\n", b.data);
     buf_done(&b);
@@ -125,27 +123,31 @@ static void print_run(struct app *c, struct store *s, const struct store_run *r,
 
 int cmd_runs(struct app *c) {
     struct store *s = NULL;
-    struct store_run *runs;
-    size_t n;
+    if (c->opt.prune || c->opt.dry_run)
+        return runs_prune(c);
     if (!app_language(c) || !journal_open(c, JOURNAL_READ, &s))
         return app_report(c);
     if (!s)
         return EXIT_DONE;
-    if (!s->ops->runs(s, c->arena, &runs, &n, c->err)) {
+    const bool json = prints_json(c);
+    c->loader.cache = map_new(c->arena); /* many runs use the same runbooks */
+    struct run_walk w = {.store = s, .ends = ENDS_BOTH, .err = c->err};
+    bool has_run = run_walk_next(&w);
+    if (json && !c->err->nerrors)
+        json_version(stdout);
+    size_t n = 0, others = 0;
+    for (; has_run; has_run = run_walk_next(&w), n++) {
+        const struct event *first = event_of(w.arena, w.run->summary);
+        if (run_is_listed(c, first))
+            print_run(c, &w, first, json);
+        else
+            others++;
+    }
+    if (!run_walk_end(&w)) {
         app_report(c);
         s->ops->close(s);
         return EXIT_JOURNAL;
     }
-    const bool json = prints_json(c);
-    c->loader.cache = map_new(c->arena); /* many runs use the same runbooks */
-    if (json)
-        json_version(stdout);
-    size_t others = 0;
-    for (size_t i = 0; i < n; i++)
-        if (is_selected(c, &runs[i]))
-            print_run(c, s, &runs[i], json);
-        else
-            others++;
     if (n && others == n)
         out_printf(stderr, "quorate: the journal %s has only runs of other sites than %s\n", s->url, c->site->name);
     if (!n)
@@ -158,16 +160,29 @@ int cmd_runs(struct app *c) {
 
 /* ---- reading a run ---- */
 
+/* *ret_id is NULL if the site has no run. */
+static bool find_newest(struct app *c, struct store *s, const char **ret_id) {
+    struct run_walk w = {.store = s, .ends = ENDS_BOTH, .err = c->err};
+    for (*ret_id = NULL; !*ret_id && run_walk_next(&w);)
+        if (run_is_listed(c, event_of(w.arena, w.run->summary)))
+            *ret_id = arena_strdup(c->arena, w.run->id);
+    return run_walk_end(&w);
+}
+
 bool find_run(struct app *c, struct store *s, const char *word, const char **ret_id) {
     struct store_run *runs;
     size_t n;
+    const bool is_last = !strcmp(word, "last");
+    if (is_last && !find_newest(c, s, ret_id))
+        return false;
+    if (is_last && *ret_id)
+        return true;
     if (!s->ops->runs(s, c->arena, &runs, &n, c->err))
         return false;
     const char **names = arena_array(c->arena, const char *, n + 1);
-    const bool is_last = !strcmp(word, "last");
     for (size_t i = 0; i < n; i++) {
         names[i] = *ret_id = runs[i].id;
-        if (is_last ? is_selected(c, &runs[i]) : !strcmp(runs[i].id, word))
+        if (!is_last && !strcmp(runs[i].id, word))
             return true;
     }
     const bool names_site = c->opt.site || (getenv("QUORATE_SITE") && *getenv("QUORATE_SITE"));

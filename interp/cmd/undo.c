@@ -1,5 +1,4 @@
 #include "cmd/resume/resume.h"
-#include "cmd/routine.h"
 
 #include "run/resume/undo_plan.h"
 #include "run/step_name.h"
@@ -229,7 +228,7 @@ static const struct rollback *make_plan(struct app *c, const struct taken *t) {
 static int show_and_choose(struct app *c, struct store *s, struct taken *t, struct asker *asker, const struct rollback **ret) {
     const struct rollback *r = *ret;
     *ret = NULL;
-    if (!r->nsections && c->opt.because != routine_reason)
+    if (!r->nsections && !c->replaces_routine)
         return explain_empty(c, r, t->run->undoing);
     for (const struct half_step *h = r->halves; h && h < r->halves + r->nhalves; h++)
         if (h->is_late && !h->is_skipped)

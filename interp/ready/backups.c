@@ -1,42 +1,41 @@
 #include "ready/ready.h"
 
 #include "runbook/site/clusters.h"
+#include "store/walk.h"
 
 #include <string.h>
 
-/* Returns runbook → {passed, failed}: the seconds since its last run for this cluster that has ended in each way. */
-static const struct val *read_run_ages(struct checker *k, const char *cluster) {
+/* Returns runbook → {passed, failed}: the seconds since its last success for this cluster, and since a later failure. */
+static const struct val *read_run_ages(struct checker *k, const char *cluster, const char *runbook) {
     struct val *ages = val_map_new(k->arena);
     const char *why = NULL;
-    struct store *s = journal_if_readable(k->app, &why);
-    struct arena *a = arena_new();
-    struct store_run *runs;
-    size_t n = 0;
-    const bool is_read = s ? s->ops->runs(s, a, &runs, &n, err_new(a)) : !why;
-    for (size_t i = 0; is_read && i < n; i++) {
-        const struct event *first = event_of(a, runs[i].summary);
-        if (!run_is_of_site(k->app, first) || strcmp(val_get_str(first->data, "cluster", ""), cluster) != 0)
+    struct run_walk w = {.store = journal_if_readable(k->app, &why), .ends = ENDS_BOTH, .err = err_new(k->arena)};
+    while (w.store && !val_get(ages, "passed") && run_walk_next(&w)) {
+        const char *text = w.run->summary;
+        const struct event *first = text && strstr(text, runbook) ? event_of(w.arena, text) : NULL;
+        if (!run_is_of_site(k->app, first) || strcmp(val_get_str(first->data, "cluster", ""), cluster) != 0 ||
+            strcmp(val_get_str(first->data, "runbook", ""), runbook) != 0)
             continue;
-        const struct event *last = event_of(a, runs[i].last);
+        const struct event *last = event_of(w.arena, w.run->last);
         if (!last || last->type != EV_RUN_ENDED || val_get_int(last->data, "exit", 0) == EXIT_INTERRUPTED)
             continue;
-        const char *runbook = arena_strdup(k->arena, val_get_str(first->data, "runbook", ""));
         const char *way = strcmp(val_get_str(last->data, "outcome", ""), "ok") != 0 ? "failed" : "passed";
-        if (!val_get(val_get(ages, runbook), way))
-            val_map_set(k->arena, ages, runbook, val_map_with(k->arena, val_get(ages, runbook), way,
-                                                              val_int(k->arena, (k->report.began_at - last->at) / 1000)));
+        if (!val_get(ages, way))
+            val_map_set(k->arena, ages, way, val_int(k->arena, (k->report.began_at - last->at) / 1000));
     }
-    if (s)
-        s->ops->close(s);
-    arena_free(a);
-    return is_read ? ages : NULL;
+    if (w.store)
+        w.store->ops->close(w.store);
+    return run_walk_end(&w) && !why ? val_map_with(k->arena, NULL, runbook, ages) : NULL;
 }
 
 void backups_check(struct checker *k, const struct seen *s) {
     const struct site_cluster *c = s->part.cluster;
     if (!c || k->app->argc || !val_get(val_get(s->val, "state"), "backups"))
         return;
-    const struct val *review = cluster_call(c, "review_backups", s->val, read_run_ages(k, c->name), k->arena, k->app->err);
+    const struct val *answer = val_get(val_get(val_get(s->val, "state"), "backups"), val_get_str(s->val, "leader", ""));
+    const char *test = val_get_str(val_get(answer, "value"), "tested_by", NULL);
+    const struct val *ages = test ? read_run_ages(k, c->name, test) : NULL;
+    const struct val *review = cluster_call(c, "review_backups", s->val, ages, k->arena, k->app->err);
     if (!review)
         return;
     const struct val *warnings = val_get(review, "warnings");

@@ -1,5 +1,7 @@
 #include "session/drilled.h"
 
+#include "store/walk.h"
+
 #include <string.h>
 
 const struct val *drill_mark_of(const struct event *first) {
@@ -17,16 +19,16 @@ struct verdict {
 };
 
 /* `verify` is the last run of a case, and begins only if all expectations hold. So the newest runs come first here. */
-static void judge_runs(struct arena *a, const struct store_run *runs, size_t n, struct map *verdicts) {
+static void judge_runs(struct arena *a, struct run_walk *w, struct map *verdicts) {
     struct val *passed = val_map_new(a); /* trial → time */
-    for (size_t i = 0; i < n; i++) {
-        const struct event *first = runs[i].summary && strstr(runs[i].summary, "\"drill\"")
-                                        ? event_of(a, runs[i].summary) : NULL;
+    while (run_walk_next(w)) {
+        const char *text = w->run->summary;
+        const struct event *first = text && strstr(text, "\"drill\"") ? event_of(w->arena, text) : NULL;
         const struct val *mark = drill_mark_of(first);
         const char *part = val_get_str(mark, "part", ""), *trial = val_get_str(mark, "trial", "");
-        const struct event *last = strcmp(part, "verify") != 0 ? NULL : event_of(a, runs[i].last);
+        const struct event *last = strcmp(part, "verify") != 0 ? NULL : event_of(w->arena, w->run->last);
         if (last && last->type == EV_RUN_ENDED && val_get_int(last->data, "exit", -1) == EXIT_DONE)
-            val_map_set(a, passed, trial, val_int(a, last->at));
+            val_map_set(a, passed, arena_strdup(a, trial), val_int(a, last->at));
         /* a refused plan leaves no run, so `break` stands for its runbook */
         const char *runbook = !strcmp(part, "run") ? val_get_str(first->data, "runbook", NULL)
                                                    : val_get_str(strcmp(part, "break") != 0 ? NULL : mark, "runbook", NULL);
@@ -36,7 +38,7 @@ static void judge_runs(struct arena *a, const struct store_run *runs, size_t n, 
         struct verdict *v = map_get(verdicts, runbook);
         if (!v) {
             map_put(verdicts, runbook, v = arena_new_of(a, struct verdict));
-            *v = (struct verdict){.drill = val_get_str(mark, "id", ""), .first = first, .at = at};
+            *v = (struct verdict){.drill = arena_strdup(a, val_get_str(mark, "id", "")), .first = event_of(a, text), .at = at};
         }
         if (!at && !strcmp(v->drill, val_get_str(mark, "id", "")))
             v->at = 0;
@@ -48,12 +50,12 @@ const struct val *drilled_times(struct app *c) {
     struct store *s = journal_if_readable(c, NULL);
     struct arena *a = arena_new();
     struct map *verdicts = map_new(a);
-    struct store_run *runs;
-    size_t n;
-    if (s && s->ops->runs(s, a, &runs, &n, err_new(a)))
-        judge_runs(a, runs, n, verdicts);
+    struct run_walk w = {.store = s, .ends = ENDS_BOTH, .err = err_new(a)};
+    if (s)
+        judge_runs(a, &w, verdicts);
+    const bool is_read = run_walk_end(&w);
     c->loader.takes_any_cluster = true;
-    for (struct map_iter it = map_iter(verdicts); map_next(&it);) {
+    for (struct map_iter it = map_iter(verdicts); is_read && map_next(&it);) {
         const struct verdict *v = it.value;
         if (v->at && runbook_then(c, v->first))
             val_map_set(c->arena, times, arena_strdup(c->arena, it.key), val_int(c->arena, v->at));

@@ -42,6 +42,8 @@ static const struct val *about(struct app *c, const struct execution *e, const s
     val_map_set(c->arena, m, "yes", val_bool(c->arena, c->opt.yes && !c->round));
     if (c->opt.because)
         val_map_set(c->arena, m, "because", val_str(c->arena, c->opt.because));
+    if (rb->ninputs && !e->resume && val_get(c->given_names, rb->name))
+        val_map_set(c->arena, m, "given", val_get(c->given_names, rb->name));
     if (rb->lock) {
         val_map_set_text(c->arena, m, "lock", rb->lock);
         val_map_set(c->arena, m, "apart", val_bool(c->arena, runbook_works_apart(c, rb)));

@@ -80,6 +80,12 @@ bool run_is_of_site(const struct app *c, const struct event *first) {
     return first && val_get_bool(first->data, "real", true) && !strcmp(val_get_str(first->data, "site", "local"), c->site->name);
 }
 
+bool run_is_finished(const struct event *last) {
+    const int64_t status = val_get_int(last->data, "exit", EXIT_JOURNAL);
+    const bool has_done_all = status == EXIT_DONE || (status == EXIT_POSTCONDITION && !val_get(last->data, "step"));
+    return last->type == EV_RUN_ENDED && (has_done_all || run_end_is_outdated(last->data));
+}
+
 const struct runbook *runbook_then(struct app *c, const struct event *first) {
     const struct runbook *rb;
     const char *name = val_get_str(first->data, "runbook", ""), *digest = val_get_str(first->data, "digest", "");

@@ -21,7 +21,7 @@ struct words { /* the values of an option that users can give several times */
 
 struct options {
     const char *site, *store, *world, *output, *color, *inputs_file, *parallel, *seed, *events, *max_states, *max_seconds, *out, *min_coverage, *rev, *compare, *because, *from, *save_world;
-    const char *inventory, *example, *cluster, *crashes, *only_case;
+    const char *inventory, *example, *cluster, *crashes, *only_case, *prune;
     struct words inputs, attest, discard, limit, library, fail, event, accept_risk, approve, approve_runbooks, done, skip, answer;
     bool yes, verbose, help, detailed, retry, source, update, ignore_run, dry_run, live, follow;
 };
@@ -61,10 +61,13 @@ enum {
     OPT_UNDO = 1 << 30,
 };
 #define OPT_FOLLOW (1U << 31) /* too large for an enum */
+#define OPT_PRUNE (UINT64_C(1) << 32)
 
 /* One invocation of the program. app_language, app_world and app_engines initialize the fields that a command needs. app_close frees these fields. */
 struct app {
     struct arena *arena;
+    const struct val *given_names; /* runbook → the inputs that inputs_given has got from the user or from a repair */
+    bool replaces_routine;         /* this rollback only cleans up for the next run (cmd/routine.h) */
     struct err *err;
     struct options opt;
     int argc;
@@ -115,7 +118,7 @@ extern const char *const command_group_titles[command_groups];
 
 struct command_info {
     const char *name, *args, *text;
-    unsigned options;
+    uint64_t options;
     int min_args, max_args; /* max_args -1: any number of arguments */
     int (*run)(struct app *c);
     enum command_group group;
@@ -126,7 +129,7 @@ struct option_info {
     const char *name;
     char letter;
     const char *arg;
-    unsigned bit; /* 0: every command accepts this option */
+    uint64_t bit; /* 0: every command accepts this option */
     enum { KIND_TEXT, KIND_WORDS, KIND_FLAG } kind;
     size_t at; /* offset in struct options */
     const char *text;
@@ -194,6 +197,8 @@ bool journal_open(struct app *c, enum journal_use use, struct store **ret);
 struct store *journal_if_readable(struct app *c, const char **ret_why);
 /* Returns a hint about using the journal of another account. Returns NULL unless the command uses the default journal of this account. */
 const char *journal_others(struct app *c);
+/* Whether the run with this last record has no step left to resume. */
+bool run_is_finished(const struct event *last);
 /* Returns the runbook of a run, or NULL if the runbook has changed or cannot be loaded. With the runbook, the caller can replay the events and compute the
  * times and outcomes of the steps. */
 const struct runbook *runbook_then(struct app *c, const struct event *first);

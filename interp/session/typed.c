@@ -10,7 +10,7 @@ static void add_names(struct buf *b, const char *names) {
         buf_printf(b, "%s%.*s", b->len ? "," : "", (int)strcspn(s, separators), s);
 }
 
-static unsigned options_of(const char *command) {
+static uint64_t options_of(const char *command) {
     const struct command_info *i = command_infos;
     while (i->name && strcmp(i->name, command) != 0)
         i++;
@@ -25,7 +25,7 @@ static void add(struct arena *a, struct val *words, const char *option, const ch
     val_list_add(a, words, val_str(a, value));
 }
 
-static void add_options(struct arena *a, const struct options *opt, unsigned bits, struct val *to) {
+static void add_options(struct arena *a, const struct options *opt, uint64_t bits, struct val *to) {
     for (const struct option_info *o = option_infos; o->name; o++) {
         const void *at = (const char *)opt + o->at;
         const struct words *words = at;
@@ -56,7 +56,7 @@ static bool sets_input(const struct val *inputs, const char *word) {
 
 /* fix: its inputs replace the user's inputs with the same names; or NULL. */
 static const char *repeat(struct app *c, const char *command, const char *word, const struct val *fix, const char *attest) {
-    const unsigned takes = options_of(command),
+    const uint64_t takes = options_of(command),
                    dropped = OPT_VERBOSE | OPT_OUTPUT | OPT_YES | OPT_SAVE | OPT_ATTEST | place_options;
     struct arena *a = c->arena;
     const struct val *changed = fix_inputs(a, fix);

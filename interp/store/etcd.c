@@ -106,6 +106,53 @@ static void append(struct store *store, const char *run_id, const char *const *j
     queue_add(&((struct etcd *)store)->queue, run_id, json, n, done, ud);
 }
 
+/* ---- deleting ---- */
+
+static enum etcd_end delete_keys(struct etcd *s, struct arena *a, const char *run_id, int64_t records, bool *ret_is_deleted,
+                                 const char **ret_why) {
+    const char *head = etcd_key(s, a, "head", run_id), *token;
+    struct etcd_kv *kv;
+    size_t n;
+    int64_t seq;
+    bool more;
+    *ret_is_deleted = false;
+    enum etcd_end end = etcd_get(s->net, a, &(struct etcd_range){.from = head}, &kv, &n, &more, ret_why);
+    if (end != ETCD_OK || !n || !etcd_head_parse(kv, &seq, &token) || seq != records)
+        return end;
+    struct etcd_txn t;
+    struct etcd_result res = {0};
+    txn_init(&t);
+    txn_if_mod(&t, head, kv->mod);
+    txn_if_mod(&t, etcd_key(s, a, "owner", run_id), etcd_run_of(s, run_id)->hold);
+    txn_delete(&t, head);
+    txn_delete(&t, etcd_key(s, a, "runs", run_id));
+    txn_delete_below(&t, a, etcd_key(s, a, "record", run_id));
+    txn_delete_below(&t, a, etcd_key(s, a, "piece", run_id));
+    txn_else_get(&t, head); /* the answer to an earlier attempt can be lost */
+    end = txn_run(s->net, a, &t, &res, ret_why);
+    txn_done(&t);
+    *ret_is_deleted = end == ETCD_OK && (res.held || !txn_found(a, &res, 0).key);
+    return end;
+}
+
+static bool remove_run(struct store *store, const char *run_id, int64_t records, bool *ret_is_deleted, struct err *err) {
+    struct etcd *s = (struct etcd *)store;
+    struct arena *a = arena_new();
+    const char *why = "";
+    pthread_mutex_lock(&s->lock);
+    const enum etcd_end end = delete_keys(s, a, run_id, records, ret_is_deleted, &why);
+    const bool ok = end == ETCD_OK || etcd_fail(s, err, "cannot delete a run in the journal", end, why);
+    unlock_and_tell(s, a);
+    arena_free(a);
+    return ok;
+}
+
+/* A compaction drops the history of all keys, also those of other programs (https://etcd.io/docs/v3.5/op-guide/maintenance/). */
+static const char *shrink(struct store *store, struct arena *a) {
+    (void)store, (void)a;
+    return "etcd reuses the space after its next compaction. Its files shrink only with etcdctl defrag";
+}
+
 /* ---- creating ---- */
 
 /* Creates the keys runs/RUN and head/RUN in one transaction. If the run has a saved plan, also creates the key plans/PLAN. */
@@ -192,6 +239,7 @@ static void close_store(struct store *store) {
 }
 
 static const struct store_ops ops = {.create = create, .create_from = create_from, .plan_taken = plan_taken, .append = append, .read = etcd_read,
+                                     .ends = etcd_ends, .remove = remove_run, .shrink = shrink,
                                      .runs = etcd_runs, .own = etcd_own, .disown = etcd_disown, .owner = etcd_owner,
                                      .take_site = etcd_take_site, .give_site = etcd_give_site, .site_taker = etcd_site_taker,
                                      .site_locks = etcd_site_locks, .close = close_store};

@@ -76,5 +76,6 @@ bool etcd_site_locks(struct store *store, const char *prefix, struct arena *a, c
 
 bool etcd_read(struct store *store, const char *run_id, struct arena *a, struct store_record **ret, size_t *ret_n, struct err *err);
 bool etcd_runs(struct store *store, struct arena *a, struct store_run **ret, size_t *ret_n, struct err *err);
+bool etcd_ends(struct store *store, struct store_run *runs, size_t n, enum run_ends ends, struct arena *a, struct err *err);
 
 #endif

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { page = 512, heads_page = 40 }; /* page: records per request. heads_page: runs per request (each run needs two reads) */
+enum { page = 512, heads_page = 50 }; /* page: keys per request. heads_page: runs per request (each run needs two reads) */
 
 /* Reads keys. If the answer is too large, requests fewer keys. */
 static enum etcd_end get_page(struct etcd *s, struct arena *a, struct etcd_range range, struct etcd_kv **ret, size_t *ret_n, bool *ret_more, const char **ret_why) {
@@ -108,12 +108,13 @@ bool etcd_read(struct store *store, const char *run_id, struct arena *a, struct 
 /* ---- the list of runs ---- */
 
 /* Reads the first and the last record of several runs in one request. Sends more requests only for records that are stored in pieces. */
-static enum etcd_end ends_of(struct etcd *s, struct arena *a, struct store_run *runs, size_t n, const char **ret_why) {
+static enum etcd_end ends_of(struct etcd *s, struct arena *a, struct store_run *runs, size_t n, enum run_ends ends,
+                             const char **ret_why) {
     struct etcd_txn t;
     struct etcd_result res = {0};
     txn_init(&t);
     for (size_t i = 0; i < n; i++) {
-        txn_get(&t, etcd_record_key(s, a, runs[i].id, 1));
+        txn_get(&t, etcd_record_key(s, a, runs[i].id, ends == ENDS_BOTH ? 1 : 0)); /* no run has a record 0 */
         txn_get(&t, etcd_record_key(s, a, runs[i].id, runs[i].records));
     }
     enum etcd_end end = txn_run(s->net, a, &t, &res, ret_why);
@@ -130,39 +131,60 @@ static enum etcd_end ends_of(struct etcd *s, struct arena *a, struct store_run *
     return end;
 }
 
-static bool list_heads(struct etcd *s, struct arena *a, struct etcd_kv **ret, size_t *ret_n, struct err *err) {
-    const char *prefix = etcd_key(s, a, "head", ""), *why;
-    bool more;
-    const struct etcd_range range = {.from = prefix, .to = etcd_behind(a, prefix), .by_created = true};
-    const enum etcd_end end = etcd_get(s->net, a, &range, ret, ret_n, &more, &why);
-    return end == ETCD_OK || etcd_fail(s, err, "cannot read the journal", end, why);
+struct head {
+    const char *id;
+    int64_t records, created; /* created: a revision */
+};
+
+static int compare_heads(const void *x, const void *y) {
+    const struct head *a = x, *b = y;
+    return (a->created < b->created) - (a->created > b->created);
 }
 
+/* etcd can sort by creation, too, but only for an answer with all keys. */
 static bool list_runs(struct etcd *s, struct arena *a, struct store_run **ret, size_t *ret_n, struct err *err) {
-    struct etcd_kv *heads = NULL;
-    size_t n = 0;
-    const size_t skip = strlen(etcd_key(s, a, "head", ""));
-    if (!list_heads(s, a, &heads, &n, err))
-        return false;
-    struct store_run *runs = arena_array(a, struct store_run, n + 1);
-    for (size_t i = 0; i < n; i++) {
-        const char *token;
-        runs[i] = (struct store_run){.id = heads[i].key + skip};
-        etcd_head_parse(&heads[i], &runs[i].records, &token);
+    const char *prefix = etcd_key(s, a, "head", ""), *why, *token;
+    struct etcd_range range = {.from = prefix, .to = etcd_behind(a, prefix), .limit = page};
+    struct arena *scratch = arena_new();
+    struct head *heads = NULL;
+    size_t n = 0, cap = 0;
+    bool ok = true;
+    for (bool more = true; ok && more; arena_clear(scratch)) {
+        struct etcd_kv *kv = NULL;
+        size_t found = 0;
+        const enum etcd_end end = etcd_get(s->net, scratch, &range, &kv, &found, &more, &why);
+        ok = end == ETCD_OK || etcd_fail(s, err, "cannot read the journal", end, why);
+        for (size_t i = 0; i < found; i++) {
+            struct head h = {.id = arena_strdup(a, kv[i].key + strlen(prefix)), .created = kv[i].created};
+            etcd_head_parse(&kv[i], &h.records, &token);
+            *mem_push(heads, n, cap) = h;
+        }
+        more &= found > 0;
+        range.from = more ? arena_printf(a, "%s\1", kv[found - 1].key) : NULL;
     }
-    for (size_t at = 0; at < n;) {
-        const char *why;
-        size_t k = n - at < heads_page ? n - at : heads_page;
-        enum etcd_end end;
-        while ((end = ends_of(s, a, runs + at, k, &why)) == ETCD_LARGE && k > 1)
-            k /= 4;
-        if (end != ETCD_OK)
-            return etcd_fail(s, err, "cannot read the journal", end, why);
-        at += k;
-    }
-    *ret = runs;
+    if (n)
+        qsort(heads, n, sizeof *heads, compare_heads);
+    *ret = arena_array(a, struct store_run, n + 1);
     *ret_n = n;
-    return true;
+    for (size_t i = 0; i < n; i++)
+        (*ret)[i] = (struct store_run){.id = heads[i].id, .records = heads[i].records};
+    free(heads);
+    arena_free(scratch);
+    return ok;
+}
+
+bool etcd_ends(struct store *store, struct store_run *runs, size_t n, enum run_ends ends, struct arena *a, struct err *err) {
+    struct etcd *s = (struct etcd *)store;
+    enum etcd_end end = ETCD_OK;
+    const char *why = "";
+    pthread_mutex_lock(&s->lock);
+    for (size_t at = 0, k; at < n && end == ETCD_OK; at += k) {
+        k = n - at < heads_page ? n - at : heads_page;
+        while ((end = ends_of(s, a, runs + at, k, ends, &why)) == ETCD_LARGE && k > 1)
+            k = (k + 3) / 4;
+    }
+    pthread_mutex_unlock(&s->lock);
+    return end == ETCD_OK || etcd_fail(s, err, "cannot read the journal", end, why);
 }
 
 bool etcd_runs(struct store *store, struct arena *a, struct store_run **ret, size_t *ret_n, struct err *err) {

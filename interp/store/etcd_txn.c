@@ -61,6 +61,16 @@ void txn_delete(struct etcd_txn *t, const char *key) {
     t->ops++;
 }
 
+void txn_delete_below(struct etcd_txn *t, struct arena *a, const char *key) {
+    const char *from = arena_printf(a, "%s/", key);
+    struct buf *b = op(&t->success, "delete_range");
+    add64(b, "key", from, strlen(from));
+    buf_addc(b, ',');
+    add64(b, "range_end", etcd_behind(a, from), strlen(from));
+    buf_adds(b, "}}");
+    t->ops++;
+}
+
 void txn_get(struct etcd_txn *t, const char *key) {
     key_op(&t->success, "range", key);
     t->ops++;
@@ -111,7 +121,7 @@ enum etcd_end etcd_get(struct etcd_net *n, struct arena *a, const struct etcd_ra
     if (range->to) {
         buf_addc(&b, ',');
         add64(&b, "range_end", range->to, strlen(range->to));
-        buf_printf(&b, ",\"sort_target\":\"%s\",\"sort_order\":\"%s\"", range->by_created ? "CREATE" : "KEY", range->by_created ? "DESCEND" : "ASCEND");
+        buf_adds(&b, ",\"sort_target\":\"KEY\",\"sort_order\":\"ASCEND\"");
     }
     if (range->limit)
         buf_printf(&b, ",\"limit\":\"%" PRId64 "\"", range->limit);

@@ -32,6 +32,7 @@ void txn_done(struct etcd_txn *t);
 void txn_if_mod(struct etcd_txn *t, const char *key, int64_t mod); /* condition: the key was last changed in revision `mod`. 0: the key does not exist */
 void txn_put(struct etcd_txn *t, const char *key, const char *value, size_t len, int64_t lease);
 void txn_delete(struct etcd_txn *t, const char *key);
+void txn_delete_below(struct etcd_txn *t, struct arena *a, const char *key); /* all keys that begin with KEY/ */
 void txn_get(struct etcd_txn *t, const char *key);
 void txn_else_get(struct etcd_txn *t, const char *key);
 enum etcd_end txn_run(struct etcd_net *n, struct arena *a, const struct etcd_txn *t, struct etcd_result *ret, const char **ret_why);
@@ -39,11 +40,11 @@ enum etcd_end txn_run(struct etcd_net *n, struct arena *a, const struct etcd_txn
 struct etcd_kv txn_found(struct arena *a, const struct etcd_result *r, size_t i);
 
 /* Selects all keys in the range from `from` (inclusive) to `to` (exclusive). If `to` is NULL, selects only the key `from`. The result has at most `limit` keys
- * (0: no limit), sorted by key. With by_created, the newest key comes first. With keys_only, the values are empty. */
+ * (0: no limit), sorted by key. With keys_only, the values are empty. */
 struct etcd_range {
     const char *from, *to;
     int64_t limit;
-    bool by_created, keys_only;
+    bool keys_only;
 };
 /* Reads the keys of a range. *ret_more: the range has more keys than the result. */
 enum etcd_end etcd_get(struct etcd_net *n, struct arena *a, const struct etcd_range *range, struct etcd_kv **ret, size_t *ret_n, bool *ret_more,

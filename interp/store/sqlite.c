@@ -6,6 +6,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
@@ -180,32 +181,17 @@ static bool sqlite_read(struct store *store, const char *run_id, struct arena *a
 }
 
 static bool read_runs(struct sqlite *s, struct arena *a, struct store_run **ret, size_t *ret_n) {
-    const int64_t n = db_number(s->db, "SELECT count(*) FROM runs WHERE id IS NOT NULL", NULL);
-    struct sqlite3_stmt *st =
-        n < 0 ? NULL
-              : db_prepare(s->db,
-                        "SELECT id, (SELECT json FROM records WHERE run = id ORDER BY seq LIMIT 1), "
-                        "(SELECT json FROM records WHERE run = id ORDER BY seq DESC LIMIT 1), (SELECT count(*) FROM records WHERE run = id) "
-                        "FROM runs WHERE id IS NOT NULL ORDER BY created DESC, rowid DESC",
-                        NULL);
-    struct store_run *runs = arena_array(a, struct store_run, (n > 0 ? n : 0) + 1);
-    int64_t k = 0;
-    enum db_step rc = DB_ROW;
-    while (st && k < n && (rc = db_step(st)) == DB_ROW) {
-        const char *text[3];
-        size_t len;
-        bool whole = true;
-        for (int i = 0; i < 3; i++)
-            whole &= db_text(st, i, a, &text[i], &len);
-        if (!whole)
-            break;
-        runs[k++] = (struct store_run){.id = text[0], .summary = text[1], .last = text[2], .records = db_int(st, 3)};
-    }
-    *ret = runs;
-    *ret_n = (size_t)k;
-    const bool ok = st && k == n && (rc == DB_ROW || rc == DB_DONE);
+    /* One statement has the count and the rows of the same instant. */
+    struct sqlite3_stmt *st = db_prepare(s->db, "SELECT id, (SELECT count(*) FROM runs) FROM runs WHERE id IS NOT NULL "
+                                                "ORDER BY created DESC, rowid DESC", NULL);
+    enum db_step rc = st ? db_step(st) : DB_FAILED;
+    const size_t n = rc == DB_ROW ? (size_t)db_int(st, 1) : 0;
+    size_t len;
+    *ret = arena_array(a, struct store_run, n + 1);
+    for (*ret_n = 0; rc == DB_ROW && *ret_n < n && db_text(st, 0, a, &(*ret)[*ret_n].id, &len); rc = db_step(st))
+        ++*ret_n;
     db_end(st);
-    return ok;
+    return rc == DB_DONE;
 }
 
 static bool sqlite_runs(struct store *store, struct arena *a, struct store_run **ret, size_t *ret_n, struct err *err) {
@@ -216,13 +202,112 @@ static bool sqlite_runs(struct store *store, struct arena *a, struct store_run *
     return ok;
 }
 
+static bool read_ends(struct sqlite *s, struct store_run *runs, size_t n, enum run_ends ends, struct arena *a) {
+    struct sqlite3_stmt *st =
+        db_prepare(s->db, "SELECT CASE WHEN ?2 THEN (SELECT json FROM records WHERE run = ?1 ORDER BY seq LIMIT 1) END, "
+                          "(SELECT json FROM records WHERE run = ?1 ORDER BY seq DESC LIMIT 1), "
+                          "(SELECT count(*) FROM records WHERE run = ?1)", NULL);
+    bool ok = st && db_bind_int(st, 2, ends == ENDS_BOTH);
+    for (struct store_run *r = runs; ok && r < runs + n; r++) {
+        size_t len;
+        db_reset(st);
+        ok = db_bind_text(st, 1, r->id) && db_step(st) == DB_ROW && db_text(st, 0, a, &r->summary, &len) &&
+             db_text(st, 1, a, &r->last, &len);
+        r->records = ok ? db_int(st, 2) : 0;
+    }
+    db_end(st);
+    return ok;
+}
+
+static bool sqlite_ends(struct store *store, struct store_run *runs, size_t n, enum run_ends ends, struct arena *a,
+                        struct err *err) {
+    struct sqlite *s = (struct sqlite *)store;
+    pthread_mutex_lock(&s->lock);
+    const bool ok = db_check_read(s->db, read_ends(s, runs, n, ends, a), err);
+    pthread_mutex_unlock(&s->lock);
+    return ok;
+}
+
+/* ---- deleting ---- */
+
+static bool delete_rows(struct sqlite *s, const char *run_id, int64_t records, bool *ret_is_deleted) {
+    static const char *const statements[] = {"DELETE FROM records WHERE run = ?1", "DELETE FROM runs WHERE id = ?1"};
+    const int64_t now = db_number(s->db, "SELECT count(*) FROM records WHERE run = ?1", run_id);
+    *ret_is_deleted = now == records;
+    for (size_t i = 0; *ret_is_deleted && i < sizeof statements / sizeof *statements; i++) {
+        struct sqlite3_stmt *st = db_prepare(s->db, statements[i], run_id);
+        if (!st || !db_do(st))
+            return false;
+    }
+    return now >= 0;
+}
+
+/* A row of `plans` outlives its run. Debian's SQLite would overwrite each free page, which a full disk has no room for. */
+static bool sqlite_remove(struct store *store, const char *run_id, int64_t records, bool *ret_is_deleted, struct err *err) {
+    struct sqlite *s = (struct sqlite *)store;
+    pthread_mutex_lock(&s->lock);
+    const int64_t began = clock_system()->mono_ms(clock_system());
+    const bool ok = db_exec(s->db, "PRAGMA foreign_keys = OFF; PRAGMA secure_delete = OFF; BEGIN IMMEDIATE") &&
+                    delete_rows(s, run_id, records, ret_is_deleted) && db_exec(s->db, "COMMIT");
+    if (!ok) {
+        db_fail(s->db, err, "cannot delete a run in the journal");
+        db_exec(s->db, "ROLLBACK");
+    }
+    db_exec(s->db, "PRAGMA foreign_keys = ON");
+    pthread_mutex_unlock(&s->lock);
+    /* Other writers only poll for the lock (https://sqlite.org/c3ref/busy_timeout.html), so they get a third of the time. */
+    (void)poll(NULL, 0, (int)(clock_system()->mono_ms(clock_system()) - began) / 2);
+    return ok;
+}
+
+/* VACUUM is one transaction (https://sqlite.org/lang_vacuum.html), and can outlast the timeout of another writer. So a prune takes
+ * this lock and then looks for runs, and a run takes its own lock and then waits for this one. */
+static const char shrinking[] = "shrinking";
+
+static void await_shrinking(struct sqlite *s, struct arena *a) {
+    enum { pause_ms = 200, longest_ms = 120 * 1000 };
+    for (int ms = 0; s->holds && ms < longest_ms && run_lock_by(s->holds, shrinking, a); ms += pause_ms)
+        if (poll(NULL, 0, pause_ms)) /* a signal */
+            return;
+}
+
+static const char *vacuum(struct sqlite *s, struct arena *a) {
+    static const char in_use[] = "the file keeps its size, because a run uses the journal. The next prune shrinks it";
+    const struct store_owner *by;
+    const struct val *held;
+    struct err *err = err_new(a);
+    if (!run_lock_take(s->holds, shrinking, &by, err) || !run_locks_list(s->holds, "", a, &held, err))
+        return err->first ? err->first->message : NULL; /* otherwise another prune does it */
+    for (size_t i = 0; i < val_len(held); i++)
+        if (strcmp(val_cstr(val_at(held, i)), shrinking) != 0 && run_lock_by(s->holds, val_cstr(val_at(held, i)), a))
+            return in_use;
+    if (db_exec(s->db, "VACUUM; PRAGMA wal_checkpoint(TRUNCATE)"))
+        return NULL;
+    db_fail(s->db, err, "new runs reuse the free space, but quorate cannot shrink the journal");
+    return err->first->message;
+}
+
+static const char *sqlite_shrink(struct store *store, struct arena *a) {
+    struct sqlite *s = (struct sqlite *)store;
+    const char *obstacle = NULL;
+    pthread_mutex_lock(&s->lock);
+    if (s->holds && db_number(s->db, "PRAGMA freelist_count", NULL)) {
+        obstacle = vacuum(s, a);
+        run_lock_drop(s->holds, shrinking);
+    }
+    pthread_mutex_unlock(&s->lock);
+    return obstacle;
+}
+
 /* ---- holding runs and sites ---- */
 
 static bool sqlite_own(struct store *store, const char *run_id, struct err *err) {
     struct sqlite *s = (struct sqlite *)store;
     const struct store_owner *by;
-    if (!s->holds || run_lock_take(s->holds, run_id, &by, err))
+    if (!s->holds || run_lock_take(s->holds, run_id, &by, err)) {
+        await_shrinking(s, err->arena);
         return true;
+    }
     if (by)
         store_held(store, run_id, by, err);
     return false;
@@ -272,6 +357,7 @@ static const struct store_ops ops = {
     .create = sqlite_create, .create_from = sqlite_create_from, .plan_taken = sqlite_plan_taken, .append = sqlite_append, .read = sqlite_read,
     .runs = sqlite_runs, .own = sqlite_own, .disown = sqlite_disown, .owner = sqlite_owner,
     .take_site = sqlite_take_site, .give_site = sqlite_give_site, .site_taker = sqlite_site_taker,
+    .ends = sqlite_ends, .remove = sqlite_remove, .shrink = sqlite_shrink,
     .site_locks = sqlite_site_locks, .close = sqlite_close_store};
 
 /* ---- opening ---- */

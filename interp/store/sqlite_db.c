@@ -98,6 +98,10 @@ int64_t db_int(sqlite3_stmt *st, int i) {
     return sqlite3_column_int64(st, i);
 }
 
+void db_reset(sqlite3_stmt *st) {
+    sqlite3_reset(st);
+}
+
 void db_end(sqlite3_stmt *st) {
     sqlite3_finalize(st);
 }
@@ -165,6 +169,7 @@ static bool set_up(struct db *db, bool *ret_empty, struct err *err) {
     if (version == 0 && tables > 0)
         return refuse(db, err, "is a database of another program", "choose another file with --store");
     *ret_empty = version == 0;
+    db_exec(db, "PRAGMA cache_size = -500"); /* KiB. Most pages are read once */
     if (db->spec.read_only)
         return true;
     if (!set_wal(db) || !db_exec(db, "PRAGMA synchronous = FULL; PRAGMA foreign_keys = ON") || (version < db->spec.version && !make_tables(db)))

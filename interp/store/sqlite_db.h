@@ -44,6 +44,7 @@ enum db_step db_step(struct sqlite3_stmt *st);
 /* Reads a column as text. *ret is NULL if the column is NULL. Returns false if memory ran out. */
 bool db_text(struct sqlite3_stmt *st, int i, struct arena *a, const char **ret, size_t *ret_len);
 int64_t db_int(struct sqlite3_stmt *st, int i);
+void db_reset(struct sqlite3_stmt *st); /* for another db_step, with the same or new parameters */
 void db_end(struct sqlite3_stmt *st); /* st may be NULL */
 /* Runs and frees a statement that returns no rows. */
 bool db_do(struct sqlite3_stmt *st);

@@ -34,6 +34,8 @@ struct store_run {
     int64_t records;
 };
 
+enum run_ends { ENDS_LAST, ENDS_BOTH };
+
 typedef void store_done(void *ud, bool ok, const char *message);
 
 struct store_ops {
@@ -47,8 +49,14 @@ struct store_ops {
     void (*append)(struct store *s, const char *run_id, const char *const *json, size_t n, store_done *done, void *ud);
     /* Reads all records in order. */
     bool (*read)(struct store *s, const char *run_id, struct arena *a, struct store_record **ret, size_t *ret_n, struct err *err);
-    /* Lists all runs, the newest first. */
+    /* Lists the IDs of all runs, the newest first. Most callers need walk.h instead. */
     bool (*runs)(struct store *s, struct arena *a, struct store_run **ret, size_t *ret_n, struct err *err);
+    /* Completes these entries of the list. With ENDS_LAST, `summary` stays NULL. */
+    bool (*ends)(struct store *s, struct store_run *runs, size_t n, enum run_ends ends, struct arena *a, struct err *err);
+    /* Deletes a run that this process holds, completely or not at all, if it still has this many records. Its plan stays used. */
+    bool (*remove)(struct store *s, const char *run_id, int64_t records, bool *ret_is_deleted, struct err *err);
+    /* Gives the space of deleted runs back. Returns NULL, or a sentence about the reason why it cannot. */
+    const char *(*shrink)(struct store *s, struct arena *a);
     /* Acquires the run. The process then holds the run until it calls disown or close, or until it ends. The run need not exist yet. If another process holds
      * the run, adds an error (code run-held). The error names that process, its machine, and the time at which it acquired the run. To resume a run, first call
      * own, then read.

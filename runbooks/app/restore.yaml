@@ -128,6 +128,7 @@ steps:
             outputs: { copies: "${{ steps.exchange.outputs.stdout }}" }
           - id: start
             title: Start ${{ cluster.name }} on ${{ inputs.node }}
+            note: ${{ vars.had_data and "The former data stays in a copy." or nil }}
             promotes: ${{ inputs.node }}
             uses: app.create
             with: *job

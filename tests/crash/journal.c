@@ -53,9 +53,15 @@ static bool list_runs(struct store *s, struct arena *a, struct store_run **ret, 
     return true;
 }
 
+/* list_runs has set them. */
+static bool keep_ends(struct store *s, struct store_run *runs, size_t n, enum run_ends ends, struct arena *a, struct err *err) {
+    (void)s, (void)runs, (void)n, (void)ends, (void)a, (void)err;
+    return true;
+}
+
 struct journal *memory_journal_new(struct arena *a, struct loop *loop) {
     static const struct store_ops ops = {.create = accept_run, .own = accept_run, .append = append, .read = read_run,
-                                         .runs = list_runs};
+                                         .runs = list_runs, .ends = keep_ends};
     struct journal *j = arena_new_of(a, struct journal);
     *j = (struct journal){.store = {.ops = &ops, .url = "memory", .loop = loop}, .arena = a};
     return j;

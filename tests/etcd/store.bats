@@ -146,3 +146,33 @@ two_of_three() {
 	grep 'the run is complete' watched.txt
 	q unlock
 }
+
+# bats test_tags=short
+@test "a prune deletes each key of an old run, and keeps its plan used, and a run in progress" {
+	touch go
+	q plan book.yaml --out saved.plan --store "$store"
+	q run saved.plan --yes --store "$store"
+	old=$(q runs --store "$store" | cut -d ' ' -f 1)
+	q run book.yaml --yes --store "$store"
+	rm go trace
+	run_book --store "$store"
+	q runs --prune 0s --dry-run --store "$store" | grep 'would delete 1 run'
+	q show "$old" --store "$store"
+	q runs --prune 0s --store "$store" | grep 'deleted 1 run'
+	touch go
+	wait_for_run
+	[ "$(cat status)" = 0 ]
+	[ "$(q runs --store "$store" | grep -c ' ok ')" = 2 ]
+	etcdctl --endpoints "$(etcd_member plain 0)" get --prefix "t$BATS_TEST_NUMBER/" --keys-only | grep -v /plans/ >keys
+	[ -s keys ]
+	[ "$(grep -c "$old" keys)" = 0 ]
+	q run saved.plan --yes --store "$store" 2>&1 | grep plan-used
+}
+
+@test "the list of runs has the order of their creation, also beyond one answer of etcd" {
+	for batch in 5 4 3 2 1 0; do
+		{ echo; printf "put t$BATS_TEST_NUMBER/head/r$batch%s \"0 token\"\n" {00..99}; printf '\n\n'; } |
+			etcdctl --endpoints "$(etcd_member plain 0)" txn >/dev/null
+	done
+	[ "$(q runs --store "$store" | cut -c 1-2 | uniq -c | xargs)" = '100 r0 100 r1 100 r2 100 r3 100 r4 100 r5' ]
+}

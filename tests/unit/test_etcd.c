@@ -219,6 +219,7 @@ static void runs_are_listed_with_their_first_and_last_record_and_the_newest_run_
     append(lab, s, "run7", "{\"n\":3}");
     ok(lab, s->ops->runs(s, lab->a, &runs, &n, lab->err));
     assert_int_equal(n, 90);
+    ok(lab, s->ops->ends(s, runs, n, ENDS_BOTH, lab->a, lab->err));
     assert_string_equal(runs[0].id, "run89");
     assert_null(runs[0].summary);
     assert_string_equal(runs[82].id, "run7");

@@ -251,6 +251,7 @@ static void runs_are_listed_newest_first(void **state) {
     struct store_run *runs;
     size_t n;
     assert_true(s->ops->runs(s, lab->a, &runs, &n, lab->err));
+    assert_true(s->ops->ends(s, runs, n, ENDS_BOTH, lab->a, lab->err));
     assert_int_equal(n, 2);
     assert_string_equal(runs[0].id, "b");
     assert_null(runs[0].summary);

@@ -107,7 +107,7 @@ static int read_all(struct lab *lab, struct arena *a, bool created, bool confirm
             assert_string_equal(r[i].json, records[i]);
         answers++;
     }
-    if (s->ops->runs(s, a, &runs, &n, err)) {
+    if (s->ops->runs(s, a, &runs, &n, err) && s->ops->ends(s, runs, n, ENDS_BOTH, a, err)) {
         assert_true(n == 1 || (!created && !n));
         for (size_t i = 0; i < n; i++) {
             assert_string_equal(runs[i].id, "run");

@@ -3,6 +3,7 @@
 #include "lock/shell_wire.h"
 #include "session/advice/unfinished.h"
 #include "session/checks/addresses.h"
+#include "store/walk.h"
 #include "ui/terminal/out.h"
 #include "value/json.h"
 #include "value/suggest.h"
@@ -209,8 +210,8 @@ int guard_site(struct app *c) {
 
 /* ---- locks ---- */
 
-static bool may_have_lock(struct app *c, struct store *s, const struct store_run *run) {
-    const struct event *first = event_of(c->arena, run->summary), *last = event_of(c->arena, run->last);
+static bool may_have_lock(struct app *c, struct store *s, const struct store_run *run, struct arena *a) {
+    const struct event *first = event_of(a, run->summary), *last = event_of(a, run->last);
     const struct store_owner *owner = NULL;
     if (!drill_mark_of(first) || !last || strcmp(val_get_str(first->data, "site", ""), c->site->name) != 0)
         return false;
@@ -224,12 +225,11 @@ static bool may_have_lock(struct app *c, struct store *s, const struct store_run
 int guard_unlock(struct app *c) {
     struct store *s = app_language(c) ? journal_if_readable(c, NULL) : NULL;
     struct val *ids = val_list_new(c->arena);
-    struct store_run *runs;
-    size_t n = 0;
-    if (s && s->ops->runs(s, c->arena, &runs, &n, c->err))
-        for (size_t i = 0; i < n; i++)
-            if (may_have_lock(c, s, &runs[i]))
-                val_list_add(c->arena, ids, val_str(c->arena, runs[i].id));
+    struct run_walk w = {.store = s, .ends = ENDS_BOTH, .err = c->err};
+    while (s && run_walk_next(&w))
+        if (may_have_lock(c, s, w.run, w.arena))
+            val_list_add(c->arena, ids, val_str(c->arena, w.run->id));
+    (void)run_walk_end(&w);
     if (s)
         s->ops->close(s);
     for (size_t i = 0; i < val_len(ids); i++) {

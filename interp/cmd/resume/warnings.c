@@ -2,6 +2,7 @@
 #include "cmd/resume/resume.h"
 
 #include "plan/review/secrets.h"
+#include "store/walk.h"
 
 #include <string.h>
 
@@ -11,22 +12,19 @@ static void warn(struct app *c, const struct plan *p, const char *text) {
 
 /* The steps have the values of their own run, so they would also take back the work of a later one. */
 static void warn_of_later_run(struct app *c, struct store *s, const struct taken *t, const struct plan *p) {
-    struct store_run *runs;
-    size_t n = 0;
-    if (!s->ops->runs(s, c->arena, &runs, &n, err_new(c->arena))) {
-        warn(c, p, "Not checked: whether this runbook has run again later. The journal cannot list its runs");
-        return;
-    }
-    for (size_t i = 0; i < n && strcmp(runs[i].id, t->id) != 0; i++) {
-        const struct event *start = event_of(c->arena, runs[i].summary), *last = event_of(c->arena, runs[i].last);
+    struct run_walk w = {.store = s, .ends = ENDS_BOTH, .err = err_new(c->arena)};
+    while (run_walk_next(&w) && strcmp(w.run->id, t->id) != 0) {
+        const struct event *start = event_of(w.arena, w.run->summary), *last = event_of(w.arena, w.run->last);
         if (!start || !last || start->at <= t->events[0]->at || !run_is_of_site(c, start) ||
             !val_equal(val_get(start->data, "runbook"), val_get(t->first, "runbook")) ||
             outcome_of(val_get_str(last->data, "outcome", NULL)) == OUT_UNDONE)
             continue;
-        warn(c, p, arena_printf(c->arena, "This runbook has run again later, as %s. %s can overwrite that work", runs[i].id,
+        warn(c, p, arena_printf(c->arena, "This runbook has run again later, as %s. %s can overwrite that work", w.run->id,
                                 t->undo ? "The rollback" : "These steps"));
-        return;
+        break;
     }
+    if (!run_walk_end(&w))
+        warn(c, p, "Not checked: whether this runbook has run again later. The journal cannot list its runs");
 }
 
 /* The shipped runbooks only repeat the reading of a secret that they do not change. */

@@ -4,7 +4,7 @@
 #include "runbook/site/system.h"
 #include "session/advice/remaining.h"
 #include "session/locks/lock.h"
-#include "store/store.h"
+#include "store/walk.h"
 #include "value/file.h"
 #include "value/suggest.h"
 
@@ -96,20 +96,29 @@ static bool is_cluster_work(struct app *c, const struct val *first) {
     return true;
 }
 
-static struct unfinished describe(struct app *c, struct store *s, const struct store_run *run, const struct event *first) {
+/* Whether the last record alone excludes that quorate names the run. Otherwise *ret_by is its process, or NULL. */
+static bool is_over(struct app *c, struct run_walk *w, const struct store_owner **ret_by) {
+    const struct event *last = event_of(w->arena, w->run->last);
+    *ret_by = NULL;
+    const bool is_old = last && clock_system()->wall_ms(clock_system()) - last->at > named_ms;
+    if (!last || run_is_finished(last) || (is_old && last->type == EV_RUN_ENDED))
+        return true;
+    (void)w->store->ops->owner(w->store, w->run->id, w->arena, ret_by, err_new(w->arena));
+    return !*ret_by && (is_old || unfinished_is_abandoned(c, w->run->id, last->at));
+}
+
+static struct unfinished describe(struct app *c, struct run_walk *w) {
     struct arena *a = c->arena;
-    const struct event *last = event_of(a, run->last);
-    const bool has_ended = last && last->type == EV_RUN_ENDED;
-    const int status = has_ended ? (int)val_get_int(last->data, "exit", EXIT_JOURNAL) : EXIT_JOURNAL;
-    const int64_t age = last ? clock_system()->wall_ms(clock_system()) - last->at : 0;
-    const struct store_owner *by = NULL;
-    (void)s->ops->owner(s, run->id, a, &by, err_new(a));
-    if (!last || status == EXIT_DONE || (status == EXIT_POSTCONDITION && !val_get(last->data, "step")) ||
-        (has_ended && run_end_is_outdated(last->data)) ||
-        (!by && (age > named_ms || unfinished_is_abandoned(c, run->id, last->at))))
+    const struct store_owner *by;
+    if (is_over(c, w, &by))
         return (struct unfinished){0};
-    const struct progress_made made = read_progress(c, s, run->id, first);
-    struct unfinished u = {.id = run->id, .first = first->data, .runbook = val_get_str(first->data, "runbook", "?"),
+    const char *id = arena_strdup(a, w->run->id);
+    const struct event *first = event_of(a, w->run->summary), *last = event_of(a, w->run->last);
+    const bool has_ended = last->type == EV_RUN_ENDED;
+    const int status = has_ended ? (int)val_get_int(last->data, "exit", EXIT_JOURNAL) : EXIT_JOURNAL;
+    const int64_t age = clock_system()->wall_ms(clock_system()) - last->at;
+    const struct progress_made made = read_progress(c, w->store, id, first);
+    struct unfinished u = {.id = id, .first = first->data, .runbook = val_get_str(first->data, "runbook", "?"),
                            .is_cluster_work = is_cluster_work(c, first->data), .run = made.run};
     const char *what;
     if (by) {
@@ -137,59 +146,75 @@ static struct unfinished describe(struct app *c, struct store *s, const struct s
     return u;
 }
 
-/* runs: the newest first. A later repair replaces an unfinished run, and so does a later run of the same runbook. A routine run,
- * such as a nightly backup, does not. Neither does the repair of another cluster, or a run with a named lock,
- * which can have run at the same time. */
-static struct unfinished find_in(struct app *c, struct store *s, const struct store_run *runs, size_t n) {
-    struct map *is_routine = map_new(c->arena), *repaired = map_new(c->arena);
-    for (size_t i = 0; i < n; i++) {
-        const struct event *first = event_of(c->arena, runs[i].summary);
-        const char *name = first ? val_get_str(first->data, "runbook", "?") : NULL;
-        const char *cluster = first ? val_get_str(first->data, "cluster", NULL) : NULL;
-        const char *key = arena_printf(c->arena, "%s %s", name ? name : "", cluster ? cluster : "");
-        if (!run_is_of_site(c, first) || lock_of(first) || map_get(is_routine, key) ||
-            (cluster && map_get(repaired, cluster)))
-            continue;
-        if (!cluster && map_count(repaired))
-            break;
-        const struct unfinished u = describe(c, s, &runs[i], first);
-        const struct runbook *rb = u.id ? NULL : runbook_then(c, first);
-        if (rb && rb->routine)
-            map_put(is_routine, key, c);
-        else if (!u.id && cluster && c->site->nclusters > 1)
-            map_put(repaired, cluster, c);
-        else
-            return u;
-    }
-    return (struct unfinished){0};
+/* What the newer runs have shown. */
+struct search {
+    struct map *replaced; /* by runbook, cluster and lock */
+    struct map *repaired; /* by cluster */
+    bool is_main_known;
+    struct unfinished main, *named;
+    size_t nnamed, cap;
+};
+
+/* A later repair replaces an unfinished run, and so does a later run of the same runbook. A routine run, such as a nightly backup,
+ * does not. Neither does the repair of another cluster, or a run with a named lock, which can have run at the same time. */
+static void search_main(struct app *c, struct search *s, struct run_walk *w, const char *cluster) {
+    s->is_main_known |= !cluster && map_count(s->repaired);
+    if (s->is_main_known || (cluster && map_get(s->repaired, cluster)))
+        return;
+    s->main = describe(c, w);
+    const struct runbook *rb = s->main.id ? NULL : runbook_then(c, event_of(c->arena, w->run->summary));
+    if (rb && rb->routine)
+        return;
+    if (!s->main.id && cluster && c->site->nclusters > 1)
+        map_put(s->repaired, cluster, c);
+    else
+        s->is_main_known = true;
 }
 
-/* Adds the runs with named locks. Only a later run of the same runbook replaces such a run. */
-static struct unfinished find_all(struct app *c, struct store *s, const struct store_run *runs, size_t n) {
-    struct unfinished main = find_in(c, s, runs, n), *others = NULL;
-    struct map *seen = map_new(c->arena);
-    size_t count = 0, cap = 0;
-    for (size_t i = 0; i < n; i++) {
-        const bool may_have_lock = runs[i].summary && strstr(runs[i].summary, "\"lock\""); /* most runs need no parsing */
-        const struct event *first = may_have_lock ? event_of(c->arena, runs[i].summary) : NULL;
-        if (!lock_of(first) || !run_is_of_site(c, first))
-            continue;
-        const char *key = arena_printf(c->arena, "%s %s %s", val_get_str(first->data, "runbook", "?"),
-                                       val_get_str(first->data, "cluster", ""), lock_of(first));
-        const bool is_known = map_get(seen, key) != NULL;
-        map_put(seen, key, c);
-        struct unfinished u = is_known ? (struct unfinished){0} : describe(c, s, &runs[i], first);
-        if (u.is_midway && !main.is_midway) {
-            const struct unfinished replaced = main;
-            main = u;
-            u = replaced;
+static void search_run(struct app *c, struct search *s, struct run_walk *w) {
+    const struct event *first = event_of(w->arena, w->run->summary);
+    if (!run_is_of_site(c, first))
+        return;
+    const char *lock = lock_of(first), *cluster = val_get_str(first->data, "cluster", NULL);
+    const char *key =
+        arena_printf(w->arena, "%s %s %s", val_get_str(first->data, "runbook", "?"), cluster ? cluster : "", lock ? lock : "");
+    if (map_get(s->replaced, key))
+        return;
+    map_put(s->replaced, key, c);
+    if (!lock) {
+        search_main(c, s, w, cluster);
+        return;
+    }
+    const struct unfinished u = describe(c, w);
+    if (u.id)
+        *arena_push(c->arena, s->named, s->nnamed, s->cap) = u;
+}
+
+/* The first records are large. They only matter down to the oldest run that is not over, and usually there is none. */
+static bool find_all(struct app *c, struct store *store, struct unfinished *ret, struct err *err) {
+    struct search s = {.replaced = map_new(c->arena), .repaired = map_new(c->arena)};
+    struct run_walk lasts = {.store = store, .ends = ENDS_LAST, .err = err}, w = {.store = store, .ends = ENDS_BOTH, .err = err};
+    const char *oldest = NULL;
+    for (const struct store_owner *by; run_walk_next(&lasts);)
+        oldest = is_over(c, &lasts, &by) ? oldest : arena_strdup(c->arena, lasts.run->id);
+    if (!run_walk_end(&lasts))
+        return false;
+    for (bool is_done = !oldest; !is_done && run_walk_next(&w); is_done = !strcmp(w.run->id, oldest))
+        search_run(c, &s, &w);
+    size_t n = 0;
+    for (size_t i = 0; i < s.nnamed; i++) {
+        struct unfinished u = s.named[i];
+        if (u.is_midway && !s.main.is_midway) {
+            u = s.main;
+            s.main = s.named[i];
         }
         if (u.id)
-            *arena_push(c->arena, others, count, cap) = u;
+            s.named[n++] = u;
     }
-    main.others = others;
-    main.nothers = count;
-    return main;
+    *ret = s.main;
+    ret->others = s.named;
+    ret->nothers = n;
+    return run_walk_end(&w);
 }
 
 static bool has_run(const struct unfinished *u, const char *id) {
@@ -201,17 +226,17 @@ static bool has_run(const struct unfinished *u, const char *id) {
 
 bool unfinished_check_last(struct app *c, struct store *s, const char *newest, const char *verb) {
     struct arena *a = c->arena;
-    struct store_run *runs;
-    size_t n;
-    if (!s->ops->runs(s, a, &runs, &n, c->err))
+    struct unfinished u;
+    if (!find_all(c, s, &u, c->err))
         return false;
-    const struct unfinished u = find_all(c, s, runs, n);
+    struct run_walk w = {.store = s, .ends = ENDS_BOTH, .err = c->err};
     const struct event *newest_first = NULL;
     struct val *choices = val_list_new(a);
     bool has_named = false;
-    for (const struct store_run *r = runs; r < runs + n; r++) {
+    while (run_walk_next(&w)) {
+        const struct store_run *r = w.run;
         const bool is_newest = !strcmp(r->id, newest);
-        const struct event *last = newest_first && !strcmp(verb, "undo") ? event_of(a, r->last) : NULL;
+        const struct event *last = newest_first && !strcmp(verb, "undo") ? event_of(w.arena, r->last) : NULL;
         if (!is_newest && !has_run(&u, r->id) && !(last && last->at > newest_first->at))
             continue;
         const struct event *first = event_of(a, r->summary);
@@ -223,6 +248,8 @@ bool unfinished_check_last(struct app *c, struct store *s, const char *newest, c
                                             val_get_str(val_get(first->data, "about"), "user", "?"),
                                             has_run(&u, r->id) ? ", not finished" : ", ended", suggest(a, verb, r->id, NULL)));
     }
+    if (!run_walk_end(&w))
+        return false;
     if (!has_named || val_len(choices) < 2)
         return true;
     struct diag *d = err_add(c->err, mark_none(), "usage", "'last' can mean %zu runs with different locks. Name one of them",
@@ -256,16 +283,12 @@ static struct unfinished find_by_lock(struct app *c, struct store *s) {
 
 struct unfinished unfinished_find(struct app *c) {
     struct unfinished u = {0};
-    struct store_run *runs = NULL;
-    size_t n = 0;
     if (c->world)
         return u;
     struct err *errors = err_new(c->arena);
     struct store *s = journal_if_readable(c, &u.unread);
-    const bool ok = s && s->ops->runs(s, c->arena, &runs, &n, errors);
-    if (ok)
-        u = find_all(c, s, runs, n);
-    else if (s)
+    const bool ok = s && find_all(c, s, &u, errors);
+    if (s && !ok)
         u.unread = errors->first->message;
     struct unfinished found = u.id ? u : find_by_lock(c, ok ? s : NULL);
     found.unread = u.unread;

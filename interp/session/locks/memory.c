@@ -1,6 +1,7 @@
 #include "session/locks/lock.h"
 
 #include "run/observe/memory.h"
+#include "store/walk.h"
 
 #include <string.h>
 
@@ -19,29 +20,30 @@ static void add_unended(struct memory *m, struct store *s, const char *id, struc
     }
 }
 
-static void add_run(struct app *c, struct store *s, const struct store_run *run) {
-    struct arena *a = arena_new();
-    const struct event *last = event_of(a, run->last);
+static bool add_run(struct app *c, struct run_walk *w) {
+    struct store_run run = *w->run;
+    const struct event *last = event_of(w->arena, run.last);
     const bool has_ended = last && last->type == EV_RUN_ENDED;
     const struct val *clusters = has_ended ? val_get(last->data, "memory") : NULL;
-    if ((!has_ended || val_is(clusters, VAL_MAP)) && run_is_of_site(c, event_of(a, run->summary))) {
-        for (size_t i = 0; i < val_len(clusters); i++)
-            memory_add(c->runner->memory, clusters->map.pairs[i].key, clusters->map.pairs[i].val);
-        if (!has_ended)
-            add_unended(c->runner->memory, s, run->id, a);
-    }
-    arena_free(a);
+    if (has_ended && !val_is(clusters, VAL_MAP))
+        return true;
+    if (!w->store->ops->ends(w->store, &run, 1, ENDS_BOTH, w->arena, w->err))
+        return false;
+    if (!run_is_of_site(c, event_of(w->arena, run.summary)))
+        return true;
+    for (size_t i = 0; i < val_len(clusters); i++)
+        memory_add(c->runner->memory, clusters->map.pairs[i].key, clusters->map.pairs[i].val);
+    if (!has_ended)
+        add_unended(c->runner->memory, w->store, run.id, w->arena);
+    return true;
 }
 
 static bool add_runs(struct app *c, struct store *s, struct err *err) {
-    struct arena *a = arena_new();
-    struct store_run *runs;
-    size_t n = 0;
-    const bool ok = s->ops->runs(s, a, &runs, &n, err);
-    for (size_t i = 0; ok && i < n; i++)
-        add_run(c, s, &runs[i]);
-    arena_free(a);
-    return ok;
+    struct run_walk w = {.store = s, .ends = ENDS_LAST, .err = err};
+    bool ok = true;
+    while (ok && run_walk_next(&w))
+        ok = add_run(c, &w);
+    return run_walk_end(&w) && ok;
 }
 
 /* A plan and a diagnosis must also work while the journal is down. A run reads the journal again. */

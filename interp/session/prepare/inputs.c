@@ -314,14 +314,19 @@ bool inputs_given(struct app *c, const struct runbook *rb, const struct val **re
             val_map_set(c->arena, f.given, rb->inputs[i].name, v);
     }
     bool ok = take_options(c, rb, &f);
+    struct val *names = val_list_new(c->arena);
     bool has_other_folders = c->opt.out || !files_has_embedded(c->files, rb->src);
     for (size_t i = 0; i < rb->nall; i++) /* shipped runbooks read each path in the working directory, except for a `copy` */
         has_other_folders |= tmpl_at(rb->all[i]->with, "src") != NULL;
     for (const struct input *in = rb->inputs; in < rb->inputs + rb->ninputs; in++) {
         const struct val *v = val_get(f.given, in->name), *of_site = val_get(c->site ? c->site->inputs : NULL, rb->name);
-        if (v && v != val_get(of_site, in->name) && has_other_folders)
+        if (!v || v == val_get(of_site, in->name))
+            continue;
+        val_list_add(c->arena, names, val_str(c->arena, in->name));
+        if (has_other_folders)
             val_map_set(c->arena, f.given, in->name, anchor_typed_paths(c->arena, rb, in, v));
     }
+    c->given_names = val_map_with(c->arena, c->given_names, rb->name, names);
     inputs_hide_sources(c, rb);
     for (size_t i = 0; ok && i < rb->ninputs; i++)
         if (rb->inputs[i].from && !val_get(f.given, rb->inputs[i].name))

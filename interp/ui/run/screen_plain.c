@@ -63,6 +63,21 @@ static const char *clip(struct arena *a, const struct val *v, size_t max) {
     return s;
 }
 
+/* Returns "NAME=VALUE, …" or NULL. Saved plans and older records do not say which inputs the user has given. */
+static const char *describe_given(struct arena *a, const struct val *started) {
+    const struct val *inputs = val_get(started, "inputs"), *given = val_get(val_get(started, "about"), "given");
+    const char *text = NULL;
+    for (size_t i = 0; val_is(inputs, VAL_MAP) && i < val_len(inputs); i++) {
+        const struct val_pair *in = &inputs->map.pairs[i];
+        bool is_shown = !given;
+        for (size_t k = 0; val_is(given, VAL_LIST) && k < val_len(given); k++)
+            is_shown |= val_equal(val_at(given, k), val_str(a, in->key));
+        if (is_shown)
+            text = arena_printf(a, "%s%s%s=%s", text ? text : "", text ? ", " : "", in->key, clip(a, in->val, 200));
+    }
+    return text;
+}
+
 static struct event_words line_run_started(struct arena *a, const struct event *e) {
     const struct val *d = e->data;
     const char *plan = val_get_str(val_get(d, "plan"), "id", NULL);
@@ -87,7 +102,7 @@ static struct event_words line_run_started(struct arena *a, const struct event *
         arena_printf(a, "%s%s%s, site %s, run %s%s%s%s", val_get_str(d, "runbook", "?"), val_get(d, "version") ? " " : "",
             val_get_str(d, "version", ""), val_get_str(d, "site", "?"), val_get_str(d, "run", "?"), plan ? ", plan " : "",
             plan ? plan : "", from),
-        val_len(val_get(d, "inputs")) ? clip(a, val_get(d, "inputs"), 200) : NULL};
+        describe_given(a, d)};
 }
 
 static const char *took(struct arena *a, const struct event *e, const struct run *r) {

@@ -12,7 +12,8 @@ add_sizes() { awk '$1 == "size" { sum += $2 } END { printf "%.0f\n", sum }' "$1"
 print_images() { echo "Saving the images: $(du -sm quorate/images | cut -f 1) MB."; }
 print_copied() { sed -nE 's/.*"bytes_done":([0-9]+).*/\1/p' output | awk -v kib="$kib" '{ done = $1 }
   END { printf "Read %d of %d MB.\n", done / 1048576, kib / 1024 }'; }
-print_uploaded() { echo "Uploading: $(grep '%' output | tail -n 1)"; }
+# The percentage of `restic copy` counts what it has read, so it can stay at 100 for minutes.
+print_uploaded() { echo "Uploading. Handed to restic's queue: $(grep -oE '[0-9]+ / [0-9]+ packs' output | tail -n 1)."; }
 
 save_images() {
   mkdir -p quorate/images

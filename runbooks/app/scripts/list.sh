@@ -21,9 +21,10 @@ print_row now "$(date +%s)"
 print_row series "$SERIES"
 folder=${REPOSITORY#local:}
 [ ! -d "$folder" ] || print_row filesystem "$(findmnt -n -o FSTYPE -T "$folder" | tail -n 1)"
-ask snapshots --json --latest 2 --host "$SERIES" --tag verified | sed "s/^\\[/snapshots$tab&/"
-case ${BACKUP-} in
-'') ;;
-latest) ask dump latest /quorate/contents --host "$SERIES" --tag verified ;;
-*) ask dump "$BACKUP" /quorate/contents; ask snapshots --json "$BACKUP" | sed "s/^\\[/wanted$tab&/" ;;
-esac
+# Each start of restic derives its key for half a second, so both sides of this pipe ask at the same time.
+ask snapshots --json --latest 2 --host "$SERIES" --tag verified | {
+  [ "${BACKUP-}" != latest ] || set -- --host "$SERIES" --tag verified
+  [ -z "${BACKUP-}" ] || ask dump "$BACKUP" /quorate/contents "$@"
+  sed "s/^\\[/snapshots$tab&/"
+}
+[ "${BACKUP:-latest}" = latest ] || ask snapshots --json "$BACKUP" | sed "s/^\\[/wanted$tab&/"

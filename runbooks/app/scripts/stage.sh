@@ -57,7 +57,6 @@ stage() {
   fi
   print_row folder "$target" "$base.quorate-new-$attempt" "$kept" "$volume" >>staging
   copy_out "$source" "$base.quorate-new-$attempt"
-  sync -f "$base.quorate-new-$attempt"
 }
 
 enter_work
@@ -73,6 +72,6 @@ while IFS=$tab read -r role source target more; do
   link) exists "$source" || { create_parents "$source"; ln -s "$target" "$source"; } ;;
   esac
 done <places
-sync staging
+grep '^folder' staging | cut -f 3 | xargs -d '\n' sync -f staging
 mv staging staged
 sync .

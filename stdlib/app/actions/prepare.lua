@@ -36,7 +36,7 @@ return action(machine.declare {
   outputs = { doubt = "what a person must decide, or empty", kept = "what differs from the backup" },
   run = function(ctx, with, m)
     local record = m:read_record()
-    obstacles.refuse(m, record, obstacles.examine(m, record))
+    obstacles.refuse(m, record)
     local obstacle = record.stack and stack.find_obstacle(m, record)
     if obstacle then ctx.fail("On " .. with.job.node .. ": " .. obstacle) end
     local notes = record.stack and stack.prepare(m, record) or list{}

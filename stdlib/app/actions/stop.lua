@@ -45,7 +45,7 @@ return action(machine.declare {
     if with.only_restored and not former then return end
     if not former then
       local record = m:read_record()
-      obstacles.refuse(m, record, obstacles.examine(m, record))
+      obstacles.refuse(m, record)
       former = { containers = filter(m:list(), lib.is_current), services = map(stack.list_services(m), "Spec"),
                  tags = project.read_tags(m, record) }
       m:write(m.former_file, json.encode(former, { indent = true }))

@@ -46,8 +46,8 @@ local function list_foreign_sources(record)
   return unique(sources)
 end
 
--- Gives each place of the record its real `target` on this machine, and `has_files`. Returns the facts for `find`.
-function obstacles.examine(m, record)
+-- Gives each place of the record its real `target` on this machine, and `has_files`. Returns the facts for the checks.
+local function examine(m, record)
   local function locate(place) return lib.locate(m.root, place) end
   local layout = record.layout
   local rows = lib.read_rows(m:ask_script(paths_script, map(layout.places, locate), keys(layout.links), values(layout.links),
@@ -117,8 +117,9 @@ local function check_ports(m, record, container, rows, others, own_ports)
   return found
 end
 
--- Fails the action if there is an obstacle.
-function obstacles.refuse(m, record, rows)
+-- Fails the action if there is an obstacle. The places of the record get their `target`.
+function obstacles.refuse(m, record)
+  local rows = examine(m, record)
   local others, found, own_ports = obstacles.list_others(m), check_sources(m, record, rows), {}
   for _, container in ipairs(filter(m:list(), lib.is_up)) do
     for _, bindings in pairs(container.HostConfig.PortBindings or {}) do

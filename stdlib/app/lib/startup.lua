@@ -66,8 +66,8 @@ local function is_final(s, container)
 end
 
 local function await(s, services, runs_checks)
-  local ctx, awaited = s.m.ctx, nil
-  local deadline = ctx.now() + s.patience * 1000
+  local ctx, began, awaited = s.m.ctx, s.m.ctx.now(), nil
+  local deadline = began + s.patience * 1000
   while true do
     local obstacle = s.guard and s.guard()
     local problem = not obstacle and look(s, services, runs_checks)
@@ -80,7 +80,7 @@ local function await(s, services, runs_checks)
     end
     if awaited ~= problem.service then ctx.progress("waiting for " .. problem.service) end
     awaited = problem.service
-    ctx.sleep(0.5)
+    ctx.sleep(ctx.now() - began < 10000 and 0.15 or 0.5)
   end
 end
 

@@ -47,6 +47,7 @@ fetch_backup() {
   watch_disk data/ print_fetched restic restore --no-lock --cache-dir "$root/quorate/.cache" "$BACKUP" --target data/tree ||
     fail "restic cannot restore the backup $BACKUP: $(shorten_errors <errors)"
   mv data/tree/quorate quorate
+  [ "$PURPOSE" = test ] || sync -f data/ & # the disk can work while Docker unpacks
   load_images
   [ "$PURPOSE" = test ] || sync -f data/ .
   echo "$BACKUP" >fetched
