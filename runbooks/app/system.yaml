@@ -45,7 +45,7 @@ follows: never
 down: value.runs == false
 position: value.has_data and 1 or 0
 history: '"app"'
-confirm: 2s
+confirm: 500ms                             # no member takes over by itself
 
 repair: app/restore
 faults:
