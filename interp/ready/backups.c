@@ -9,11 +9,12 @@
 static const struct val *read_run_ages(struct checker *k, const char *cluster, const char *runbook) {
     struct val *ages = val_map_new(k->arena);
     const char *why = NULL;
+    const char *implied = k->app->site->nclusters == 1 ? cluster : ""; /* see runbook_recorded_cluster */
     struct run_walk w = {.store = journal_if_readable(k->app, &why), .ends = ENDS_BOTH, .err = err_new(k->arena)};
     while (w.store && !val_get(ages, "passed") && run_walk_next(&w)) {
         const char *text = w.run->summary;
         const struct event *first = text && strstr(text, runbook) ? event_of(w.arena, text) : NULL;
-        if (!run_is_of_site(k->app, first) || strcmp(val_get_str(first->data, "cluster", ""), cluster) != 0 ||
+        if (!run_is_of_site(k->app, first) || strcmp(val_get_str(first->data, "cluster", implied), cluster) != 0 ||
             strcmp(val_get_str(first->data, "runbook", ""), runbook) != 0)
             continue;
         const struct event *last = event_of(w.arena, w.run->last);

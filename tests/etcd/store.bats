@@ -150,7 +150,7 @@ two_of_three() {
 # bats test_tags=short
 @test "a prune deletes each key of an old run, and keeps its plan used, and a run in progress" {
 	touch go
-	q plan book.yaml --out saved.plan --store "$store"
+	q plan book.yaml --out saved.plan
 	q run saved.plan --yes --store "$store"
 	old=$(q runs --store "$store" | cut -d ' ' -f 1)
 	q run book.yaml --yes --store "$store"
