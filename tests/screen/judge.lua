@@ -29,6 +29,14 @@ local function read_word(text, at, stops, values)
       word, at = word .. quoted, after
     elseif name then
       word, at = word .. (values[name] or UNKNOWN), after_name
+    elseif text:sub(at, at) == '"' then
+      at = at + 1
+      while text:sub(at, at) ~= '"' do
+        local escape = text:match('^\\([$`"\\])', at)
+        local char = escape or text:match("^[^$`!]", at) or fail("a shell would misread the double quotes in: %s", text)
+        word, at = word .. char, at + (escape and 2 or 1)
+      end
+      at = at + 1
     elseif text:sub(at, at + 1) == "$'" then
       at = at + 2
       while text:sub(at, at) ~= "'" do

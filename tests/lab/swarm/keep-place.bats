@@ -76,6 +76,7 @@ repair() {
 
 @test "a retired machine is not a fault, and joins only with an approval" {
 	docker_on node1 service rm db
+	until_ 60 same '' docker_on node4 ps -q
 	quorate_as retire run swarm/reset-node --input nodes=node4 --input join=no --yes
 	exits retire 0
 	repair --yes
