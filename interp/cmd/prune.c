@@ -30,6 +30,7 @@ static const struct {
 struct series {
     const char *title;
     bool is_routine;
+    struct map *replacements;   /* the result of describe_job → int64_t *: the end of its newest successful run */
     int64_t run_at, success_at; /* the latest ends so far. An import or a resume can put a run out of their order */
     size_t deleted;
 };
@@ -72,8 +73,29 @@ static struct series *find_series(struct pruning *p, struct arena *scratch, cons
         map_put(p->series, key, s = arena_new_of(a, struct series));
         s->title = arena_printf(a, "%s%s%s%s", runbook, *cluster ? ", cluster " : "", cluster, mark ? ", in drills" : "");
         s->is_routine = is_routine(p->app, val_detach(a, first->data));
+        s->replacements = map_new(a);
     }
     return s;
+}
+
+/* The backup of one database does not replace the failed one of another. Defaults do not count: they can have the time. */
+static const char *describe_job(struct arena *a, const struct val *first) {
+    const struct val *inputs = val_get(first, "inputs"), *given = val_get(val_get(first, "about"), "given");
+    struct buf b = BUF_INIT;
+    buf_printf(&b, "%s\n", val_get_str(first, "file", ""));
+    for (size_t i = 0; val_is(inputs, VAL_MAP) && i < val_len(inputs); i++) {
+        const struct val_pair *in = &inputs->map.pairs[i];
+        bool is_given = !given;
+        for (size_t k = 0; val_is(given, VAL_LIST) && k < val_len(given); k++)
+            is_given |= val_equal(val_at(given, k), val_str(a, in->key));
+        if (is_given) {
+            buf_printf(&b, "\n%s=", in->key);
+            json_print(in->val, JSON_SORTED, &b);
+        }
+    }
+    const char *job = arena_strndup(a, b.data, b.len);
+    buf_done(&b);
+    return job;
 }
 
 /* Later commands read these facts from each run (session/locks/memory.c). */
@@ -93,7 +115,8 @@ static bool has_facts(struct run_walk *w, const struct event *last) {
 }
 
 /* The newer runs of the series must have been judged. */
-static enum reason judge(const struct pruning *p, struct run_walk *w, struct series *s, const struct event *last) {
+static enum reason judge(const struct pruning *p, struct run_walk *w, struct series *s, const struct event *first,
+                         const struct event *last) {
     const bool is_success = last->type == EV_RUN_ENDED && val_get_int(last->data, "exit", EXIT_JOURNAL) == EXIT_DONE &&
                             outcome_of(val_get_str(last->data, "outcome", NULL)) == OUT_OK;
     const bool is_newest = last->at > (is_success ? s->success_at : s->run_at);
@@ -101,11 +124,17 @@ static enum reason judge(const struct pruning *p, struct run_walk *w, struct ser
         s->run_at = last->at;
     if (is_success && is_newest)
         s->success_at = last->at;
+    const char *job = describe_job(w->arena, first->data);
+    int64_t *replaced_at = map_get(s->replacements, job);
+    if (is_success && s->is_routine && !replaced_at) {
+        map_put(s->replacements, job, replaced_at = arena_new_of(p->app->arena, int64_t));
+        *replaced_at = last->at;
+    }
     if (last->at > p->before)
         return KEEP_YOUNG;
     if (is_newest)
         return KEEP_NEWEST;
-    const bool is_replaced = s->is_routine && s->success_at > last->at;
+    const bool is_replaced = replaced_at && *replaced_at > last->at;
     if (!(run_is_finished(last) || is_replaced) || !access(spool_path(w->arena, w->run->id), F_OK))
         return KEEP_UNFINISHED;
     return has_facts(w, last) ? KEEP_FACTS : KEEP_NONE;
@@ -119,7 +148,7 @@ static bool find_old(struct pruning *p) {
         if (!run_is_listed(p->app, first))
             continue;
         struct series *s = first && last ? find_series(p, w.arena, first) : NULL;
-        const enum reason why = s ? judge(p, &w, s, last) : KEEP_UNREADABLE;
+        const enum reason why = s ? judge(p, &w, s, first, last) : KEEP_UNREADABLE;
         const char *drill = val_get_str(drill_mark_of(first), "id", "");
         if (*drill && (why == KEEP_YOUNG || why == KEEP_NEWEST))
             map_put(p->kept_drills, drill, p);
