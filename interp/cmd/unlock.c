@@ -163,6 +163,12 @@ static void show_way(struct app *c, const struct places *p) {
 
 static int refuse_other_run(struct app *c, const struct places *p, const char *run) {
     struct buf b = BUF_INIT;
+    if (!strcmp(run, "last")) {
+        out_printf(stderr, "quorate: unlock needs the ID of the run, because the last run can be a colleague's. "
+                           "Nothing was changed\n");
+        show_way(c, p);
+        return EXIT_INVALID;
+    }
     if (!p->nlocks)
         buf_adds(&b, "quorate: nothing was changed, because the lock is not held by the run ");
     else
