@@ -167,7 +167,14 @@ test("a swarm that needs a repair and more managers gets both fixes, in this ord
   s.engines.node2 = { answers = true, control = false, local_state = "error", node_id = "id2", members = {} }
   s.nodes.id2 = { name = "node2", role = "worker", in_raft = false, state = "ready", ghost = false }
   local function runbooks(...) return table.concat(E.map(swarm.manager_fixes(s, ...), "runbook"), " ") end
+  local function add(name) s.engines[name] = { answers = true, control = false, local_state = "inactive", members = {} } end
+  same("swarm/reset-node", runbooks(3)) -- two machines cannot give three managers
+  add("node3")
+  s.engines.node4, s.engines.node5 = { answers = false }, { answers = false }
   same("swarm/reset-node swarm/add-managers", runbooks(3))
+  same(3, swarm.manager_fixes(s, 5)[2].inputs.managers)
+  add("node4")
+  add("node5")
   same(5, swarm.manager_fixes(s, 5)[2].inputs.managers)
   same("swarm/reset-node", runbooks(1))
   same("swarm/reset-node", runbooks(3, list{}))

@@ -79,7 +79,7 @@ local function after_repair(s, wanted)
       voters = voters + (x.role == "manager" and 1 or 0) - (x.is_member and 1 or 0)
     end
   end
-  local total = odd_at_most(wanted)
+  local total = odd_at_most(math.min(wanted, count(filter(s.engines, "answers"))))
   return list{ repair, voters < total and
     { advice = "Afterwards, to add managers", runbook = "swarm/add-managers", inputs = { managers = total }, later = true } or nil }
 end
