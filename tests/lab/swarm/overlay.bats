@@ -75,20 +75,30 @@ is_connected() { diagnoses '!swarm.overlay_split' '!swarm.overlay_mtu' && ! list
 	fi
 }
 
+restart_manager() {
+	"$lab" stop node1
+	"$lab" ssh node1 systemctl start docker
+	until_ 90 docker_on node1 start proxy
+	until_ 150 same 3 count_peers
+}
+
 @test "diagnose names the addresses that the swarm has given out twice after a force" {
 	docker_on node1 network create -d overlay --attachable open
 	docker_on node1 service create -d --no-resolve-image --name api --network open --endpoint-mode dnsrr --stop-signal KILL \
 		--constraint node.hostname==node3 lab/sleep
 	until_ 60 docker_on node1 run -d --name proxy --network open --stop-signal KILL lab/sleep
 	diagnoses '!swarm.duplicate_addresses'
-	timeout 90 "$lab" docker node1 swarm init --force-new-cluster --advertise-addr "10.99.$QUORATE_LAB_NET.1"
+	# A force can leave the manager outside the gossip (seen on Docker Engine 20.10.24). It then knows no address of another node.
+	for _ in 1 2 3; do
+		timeout 90 "$lab" docker node1 swarm init --force-new-cluster --advertise-addr "10.99.$QUORATE_LAB_NET.1"
+		! until_ 40 same 3 count_peers || break
+		until_ 60 diagnoses swarm.overlay_split
+		restart_manager
+	done
 	until_ 60 docker_on node1 service scale -d api=5
 	until_ 200 diagnoses swarm.duplicate_addresses
 	json_of findings 'select(.finding == "swarm.duplicate_addresses").evidence[]' | grep -E 'open: (proxy|open-endpoint) .*api'
-	"$lab" stop node1
-	"$lab" ssh node1 systemctl start docker
-	until_ 90 docker_on node1 start proxy
-	until_ 150 same 3 count_peers
+	restart_manager
 	diagnoses '!swarm.duplicate_addresses'
 }
 
