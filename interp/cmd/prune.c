@@ -4,10 +4,12 @@
 #include "base/clock.h"
 #include "runbook/site/system.h"
 #include "session/drilled.h"
+#include "session/run_folder.h"
 #include "store/spool.h"
 #include "store/walk.h"
 #include "ui/run/screens.h"
 #include "ui/terminal/out.h"
+#include "value/file.h"
 #include "value/json.h"
 
 #include <string.h>
@@ -29,7 +31,7 @@ static const struct {
 /* The runs of one runbook for one cluster. */
 struct series {
     const char *title;
-    bool is_routine;
+    struct map *routines;       /* the result of describe_file → bool *. Two files can have one name */
     struct map *replacements;   /* the result of describe_job → int64_t *: the end of its newest successful run */
     int64_t run_at, success_at; /* the latest ends so far. An import or a resume can put a run out of their order */
     size_t deleted;
@@ -52,13 +54,31 @@ struct pruning {
     struct val *deleted;
 };
 
-static bool is_routine(struct app *c, const struct val *first) {
-    const char *const names[] = {val_get_str(first, "file", ""), val_get_str(first, "runbook", "")};
+/* The place in the checkout stands for the folder, because CI has a new checkout for each run. */
+static const char *describe_file(struct arena *a, const struct val *first) {
+    const char *folder = val_get_str(val_get(first, "about"), "place", val_get_str(first, "folder", ""));
+    return arena_printf(a, "%s\n%s\n", folder, val_get_str(first, "file", ""));
+}
+
+static bool loads_as_routine(struct app *c, const struct val *first) {
+    const char *folder = run_folder_find(c, first);
+    const char *const names[] = {path_join(c->arena, folder ? folder : ".", val_get_str(first, "file", "")),
+                                 val_get_str(first, "runbook", "")};
     const struct runbook *rb;
     for (size_t i = 0; i < 2; i++)
         if (runbook_load_for(&c->loader, names[i], val_get_str(first, "cluster", NULL), &rb, err_new(c->arena)))
             return rb->routine;
     return false;
+}
+
+static bool is_routine(struct app *c, struct series *s, struct arena *scratch, const struct val *first) {
+    const char *file = describe_file(scratch, first);
+    bool *answer = map_get(s->routines, file);
+    if (!answer) {
+        map_put(s->routines, file, answer = arena_new_of(c->arena, bool));
+        *answer = loads_as_routine(c, val_detach(c->arena, first));
+    }
+    return *answer;
 }
 
 static struct series *find_series(struct pruning *p, struct arena *scratch, const struct event *first) {
@@ -72,7 +92,7 @@ static struct series *find_series(struct pruning *p, struct arena *scratch, cons
     if (!s) {
         map_put(p->series, key, s = arena_new_of(a, struct series));
         s->title = arena_printf(a, "%s%s%s%s", runbook, *cluster ? ", cluster " : "", cluster, mark ? ", in drills" : "");
-        s->is_routine = is_routine(p->app, val_detach(a, first->data));
+        s->routines = map_new(a);
         s->replacements = map_new(a);
     }
     return s;
@@ -80,19 +100,11 @@ static struct series *find_series(struct pruning *p, struct arena *scratch, cons
 
 /* The backup of one database does not replace the failed one of another. Defaults do not count: they can have the time. */
 static const char *describe_job(struct arena *a, const struct val *first) {
-    const struct val *inputs = val_get(first, "inputs"), *given = val_get(val_get(first, "about"), "given");
     struct buf b = BUF_INIT;
-    buf_printf(&b, "%s\n", val_get_str(first, "file", ""));
-    for (size_t i = 0; val_is(inputs, VAL_MAP) && i < val_len(inputs); i++) {
-        const struct val_pair *in = &inputs->map.pairs[i];
-        bool is_given = !given;
-        for (size_t k = 0; val_is(given, VAL_LIST) && k < val_len(given); k++)
-            is_given |= val_equal(val_at(given, k), val_str(a, in->key));
-        if (is_given) {
-            buf_printf(&b, "\n%s=", in->key);
-            json_print(in->val, JSON_SORTED, &b);
-        }
-    }
+    buf_adds(&b, describe_file(a, first));
+    json_print(event_given_inputs(a, first), JSON_SORTED, &b);
+    if (val_get(first, "limit"))
+        json_print(val_get(first, "limit"), JSON_SORTED, &b);
     const char *job = arena_strndup(a, b.data, b.len);
     buf_done(&b);
     return job;
@@ -126,7 +138,7 @@ static enum reason judge(const struct pruning *p, struct run_walk *w, struct ser
         s->success_at = last->at;
     const char *job = describe_job(w->arena, first->data);
     int64_t *replaced_at = map_get(s->replacements, job);
-    if (is_success && s->is_routine && !replaced_at) {
+    if (is_success && !replaced_at && is_routine(p->app, s, w->arena, first->data)) {
         map_put(s->replacements, job, replaced_at = arena_new_of(p->app->arena, int64_t));
         *replaced_at = last->at;
     }

@@ -336,3 +336,17 @@ bool event_parse(struct arena *a, const char *json, size_t len, struct event **r
     err_add(err, mark_none(), "record-type", "a journal record has the unknown type '%s'", name);
     return false;
 }
+
+const struct val *event_given_inputs(struct arena *a, const struct val *started) {
+    const struct val *inputs = val_get(started, "inputs"), *names = val_get(val_get(started, "about"), "given");
+    struct val *given = val_map_new(a);
+    for (size_t i = 0; val_is(inputs, VAL_MAP) && i < val_len(inputs); i++) {
+        const struct val_pair *in = &inputs->map.pairs[i];
+        bool is_given = !names;
+        for (size_t k = 0; val_is(names, VAL_LIST) && k < val_len(names); k++)
+            is_given |= val_equal(val_at(names, k), val_str(a, in->key));
+        if (is_given)
+            val_map_set(a, given, in->key, in->val);
+    }
+    return given;
+}

@@ -69,5 +69,8 @@ bool is_recorded_as(const struct val *now, const struct val *was);
 /* Appends the event to `out` as one line of JSON, without a newline. Masks all known secrets. */
 void event_print(const struct event *e, struct buf *out);
 bool event_parse(struct arena *a, const char *json, size_t len, struct event **ret, struct err *err);
+/* Returns the map of the inputs that the user gave. Saved plans and older records do not name them, so there all inputs count.
+ * started: the data of run.started. */
+const struct val *event_given_inputs(struct arena *a, const struct val *started);
 
 #endif

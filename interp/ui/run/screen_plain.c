@@ -63,17 +63,13 @@ static const char *clip(struct arena *a, const struct val *v, size_t max) {
     return s;
 }
 
-/* Returns "NAME=VALUE, …" or NULL. Saved plans and older records do not say which inputs the user has given. */
+/* Returns "NAME=VALUE, …" or NULL. */
 static const char *describe_given(struct arena *a, const struct val *started) {
-    const struct val *inputs = val_get(started, "inputs"), *given = val_get(val_get(started, "about"), "given");
+    const struct val *inputs = event_given_inputs(a, started);
     const char *text = NULL;
-    for (size_t i = 0; val_is(inputs, VAL_MAP) && i < val_len(inputs); i++) {
+    for (size_t i = 0; i < val_len(inputs); i++) {
         const struct val_pair *in = &inputs->map.pairs[i];
-        bool is_shown = !given;
-        for (size_t k = 0; val_is(given, VAL_LIST) && k < val_len(given); k++)
-            is_shown |= val_equal(val_at(given, k), val_str(a, in->key));
-        if (is_shown)
-            text = arena_printf(a, "%s%s%s=%s", text ? text : "", text ? ", " : "", in->key, clip(a, in->val, 200));
+        text = arena_printf(a, "%s%s%s=%s", text ? text : "", text ? ", " : "", in->key, clip(a, in->val, 200));
     }
     return text;
 }

@@ -163,7 +163,7 @@ approval() { said "$screen" | grep -oE "redis/$1@[0-9a-f]{8}" | tail -n 1; }
 
 # switch_over COMMAND...: the command disturbs node2 just before FAILOVER. Without pings, node2 still counts as caught up.
 switch_over() {
-	cli node1 publish lab start # a replica has no offset before the first command or ping
+	cli node1 publish lab start # a replica has no offset before the first command or ping (seen on Redis 7.0)
 	cli node1 config set repl-ping-replica-period 3600 repl-timeout 3600
 	cli node2 config set repl-timeout 3600 && cli node3 config set repl-timeout 3600
 	on node1 'cp -L /usr/bin/redis-cli /usr/bin/real-cli; rm /usr/bin/redis-cli'
