@@ -31,7 +31,6 @@ static const struct {
 /* The runs of one runbook for one cluster. */
 struct series {
     const char *title;
-    struct map *routines;       /* the result of describe_file → bool *. Two files can have one name */
     struct map *replacements;   /* the result of describe_job → int64_t *: the end of its newest successful run */
     int64_t run_at, success_at; /* the latest ends so far. An import or a resume can put a run out of their order */
     size_t deleted;
@@ -54,31 +53,21 @@ struct pruning {
     struct val *deleted;
 };
 
-/* The place in the checkout stands for the folder, because CI has a new checkout for each run. */
-static const char *describe_file(struct arena *a, const struct val *first) {
-    const char *folder = val_get_str(val_get(first, "about"), "place", val_get_str(first, "folder", ""));
-    return arena_printf(a, "%s\n%s\n", folder, val_get_str(first, "file", ""));
+/* The name or the path, as the operator typed it. The file of a name differs between checkouts and commits. */
+static const char *find_asked(const struct val *first) {
+    return val_get_str(first, "asked", val_get_str(first, "runbook", ""));
 }
 
-static bool loads_as_routine(struct app *c, const struct val *first) {
-    const char *folder = run_folder_find(c, first);
-    const char *const names[] = {path_join(c->arena, folder ? folder : ".", val_get_str(first, "file", "")),
-                                 val_get_str(first, "runbook", "")};
-    const struct runbook *rb;
-    for (size_t i = 0; i < 2; i++)
-        if (runbook_load_for(&c->loader, names[i], val_get_str(first, "cluster", NULL), &rb, err_new(c->arena)))
-            return rb->routine;
-    return false;
-}
-
-static bool is_routine(struct app *c, struct series *s, struct arena *scratch, const struct val *first) {
-    const char *file = describe_file(scratch, first);
-    bool *answer = map_get(s->routines, file);
-    if (!answer) {
-        map_put(s->routines, file, answer = arena_new_of(c->arena, bool));
-        *answer = loads_as_routine(c, val_detach(c->arena, first));
+static bool is_routine(struct app *c, const struct val *first) {
+    const char *word = arena_strdup(c->arena, find_asked(first)), *cluster = val_get_str(first, "cluster", NULL);
+    if (path_stem_len(word)) {
+        const char *folder = run_folder_find(c, first);
+        word = path_join(c->arena, folder ? folder : val_get_str(first, "folder", "."), word);
     }
-    return *answer;
+    const struct runbook *rb;
+    return strcmp(word, "-") != 0 &&
+           runbook_load_for(&c->loader, word, cluster ? arena_strdup(c->arena, cluster) : NULL, &rb, err_new(c->arena)) &&
+           rb->routine;
 }
 
 static struct series *find_series(struct pruning *p, struct arena *scratch, const struct event *first) {
@@ -92,16 +81,17 @@ static struct series *find_series(struct pruning *p, struct arena *scratch, cons
     if (!s) {
         map_put(p->series, key, s = arena_new_of(a, struct series));
         s->title = arena_printf(a, "%s%s%s%s", runbook, *cluster ? ", cluster " : "", cluster, mark ? ", in drills" : "");
-        s->routines = map_new(a);
         s->replacements = map_new(a);
     }
     return s;
 }
 
-/* The backup of one database does not replace the failed one of another. Defaults do not count: they can have the time. */
+/* The backup of one database does not replace the failed one of another. Defaults do not count: they can have the time.
+ * The place in the checkout stands for the folder, because CI has a new checkout for each run. */
 static const char *describe_job(struct arena *a, const struct val *first) {
+    const char *folder = val_get_str(val_get(first, "about"), "place", val_get_str(first, "folder", ""));
     struct buf b = BUF_INIT;
-    buf_adds(&b, describe_file(a, first));
+    buf_printf(&b, "%s\n%s\n", folder, find_asked(first));
     json_print(event_given_inputs(a, first), JSON_SORTED, &b);
     if (val_get(first, "limit"))
         json_print(val_get(first, "limit"), JSON_SORTED, &b);
@@ -138,7 +128,7 @@ static enum reason judge(const struct pruning *p, struct run_walk *w, struct ser
         s->success_at = last->at;
     const char *job = describe_job(w->arena, first->data);
     int64_t *replaced_at = map_get(s->replacements, job);
-    if (is_success && !replaced_at && is_routine(p->app, s, w->arena, first->data)) {
+    if (is_success && !replaced_at) {
         map_put(s->replacements, job, replaced_at = arena_new_of(p->app->arena, int64_t));
         *replaced_at = last->at;
     }
@@ -146,8 +136,9 @@ static enum reason judge(const struct pruning *p, struct run_walk *w, struct ser
         return KEEP_YOUNG;
     if (is_newest)
         return KEEP_NEWEST;
-    const bool is_replaced = replaced_at && *replaced_at > last->at;
-    if (!(run_is_finished(last) || is_replaced) || !access(spool_path(w->arena, w->run->id), F_OK))
+    const bool is_repeated = replaced_at && *replaced_at > last->at;
+    if (!(run_is_finished(last) || (is_repeated && is_routine(p->app, first->data))) ||
+        !access(spool_path(w->arena, w->run->id), F_OK))
         return KEEP_UNFINISHED;
     return has_facts(w, last) ? KEEP_FACTS : KEEP_NONE;
 }
