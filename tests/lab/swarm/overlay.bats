@@ -13,7 +13,7 @@ setup_file() {
 	docker_on node1 network create -d overlay back
 	docker_on node1 service create -d --no-resolve-image --name web --mode global --network back --endpoint-mode dnsrr \
 		--stop-signal KILL lab/sleep
-	docker_on node1 node demote node2 node3
+	until_ 30 docker_on node1 node demote node2 node3 # Docker Engine 20.10.24 can refuse the second while the first one leaves
 }
 teardown_file() { lab_close; }
 setup() {
@@ -82,21 +82,33 @@ restart_manager() {
 	until_ 150 same 3 count_peers
 }
 
+# Asks each engine for its own containers, so the answer does not depend on the gossip.
+list_duplicates() {
+	for node in node1 node3; do docker_on $node network inspect open; done |
+		jq -r '.[].Containers[].IPv4Address' | sort | uniq -d | grep .
+}
+
 @test "diagnose names the addresses that the swarm has given out twice after a force" {
 	docker_on node1 network create -d overlay --attachable open
 	docker_on node1 service create -d --no-resolve-image --name api --network open --endpoint-mode dnsrr --stop-signal KILL \
 		--constraint node.hostname==node3 lab/sleep
 	until_ 60 docker_on node1 run -d --name proxy --network open --stop-signal KILL lab/sleep
 	diagnoses '!swarm.duplicate_addresses'
-	# A force can leave the manager outside the gossip (seen on Docker Engine 20.10.24). It then knows no address of another node.
-	for _ in 1 2 3; do
+	# The fault must exist before quorate is asked. A force can also leave the manager outside the gossip (seen on Docker Engine
+	# 20.10.24). It then knows no address of another node.
+	for tasks in 5 9 13; do
 		timeout 90 "$lab" docker node1 swarm init --force-new-cluster --advertise-addr "10.99.$QUORATE_LAB_NET.1"
-		! until_ 40 same 3 count_peers || break
-		until_ 60 diagnoses swarm.overlay_split
+		until_ 60 docker_on node1 service scale -d "api=$tasks"
+		if ! until_ 40 same 3 count_peers; then
+			until_ 60 diagnoses swarm.overlay_split
+		elif until_ 20 list_duplicates; then
+			break
+		fi
+		echo "# the force before task $tasks has not given the fault" >&3
 		restart_manager
 	done
-	until_ 60 docker_on node1 service scale -d api=5
-	until_ 200 diagnoses swarm.duplicate_addresses
+	list_duplicates
+	until_ 200 diagnoses swarm.duplicate_addresses || { docker_on node1 network inspect -v open; false; }
 	json_of findings 'select(.finding == "swarm.duplicate_addresses").evidence[]' | grep -E 'open: (proxy|open-endpoint) .*api'
 	restart_manager
 	diagnoses '!swarm.duplicate_addresses'
