@@ -13,7 +13,7 @@ setup_file() {
 	docker_on node1 network create -d overlay back
 	docker_on node1 service create -d --no-resolve-image --name web --mode global --network back --endpoint-mode dnsrr \
 		--stop-signal KILL lab/sleep
-	until_ 30 docker_on node1 node demote node2 node3 # Docker Engine 20.10.24 can refuse the second while the first one leaves
+	until_ 30 docker_on node1 node demote node2 node3 # Docker Engine 20.10.24 sometimes refuses the second demotion
 }
 teardown_file() { lab_close; }
 setup() {
@@ -95,7 +95,7 @@ list_duplicates() {
 	until_ 60 docker_on node1 run -d --name proxy --network open --stop-signal KILL lab/sleep
 	diagnoses '!swarm.duplicate_addresses'
 	# The fault must exist before quorate is asked. A force can also leave the manager outside the gossip (seen on Docker Engine
-	# 20.10.24). It then knows no address of another node.
+	# 20.10.24), which is a different fault.
 	for tasks in 5 9 13; do
 		timeout 90 "$lab" docker node1 swarm init --force-new-cluster --advertise-addr "10.99.$QUORATE_LAB_NET.1"
 		until_ 60 docker_on node1 service scale -d "api=$tasks"
