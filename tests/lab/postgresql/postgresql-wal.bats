@@ -34,6 +34,7 @@ newest_file() { sql node1 'select pg_walfile_name(pg_current_wal_lsn())'; }
 @test "damaged WAL does not reach the replica, and a fence that another run has removed does not count in a resume" {
 	local first run
 	stop_sending
+	until_ 30 on node1 "grep -q 'rejects replication' /var/log/postgresql/postgresql-$version-$name.log"
 	put node1 unsent
 	first=$(newest_file)
 	sql node1 "select from pg_logical_emit_message(true, 'a', repeat('x', 20000000))"

@@ -117,7 +117,12 @@ write() { on "$1" "cd /; timeout 2 runuser -u postgres -- $bin/psql -Xqc \"inser
 entries() { sql "$1" 'select name from entries'; }
 as_postgres() { on "$1" "cd /; runuser -u postgres -- $2 </dev/null"; }
 
-stop_sending() { on node1 kill -STOP "$(sql node1 "select string_agg(pid::text, ' ') from pg_stat_replication")"; }
+# A replica connects again after wal_receiver_timeout, so the server also rejects replicas until its next start or reload.
+stop_sending() {
+	on node1 "sed -i '1i host replication all all reject' $config/pg_hba.conf"
+	sql node1 'select from pg_reload_conf()'
+	on node1 "kill -STOP $(sql node1 "select string_agg(pid::text, ' ') from pg_stat_replication") && sed -i 1d $config/pg_hba.conf"
+}
 await_loss() { until_ 60 same 'down alone alone' roles; }
 
 # await_fault WORD...: diagnose must soon report a fault, and name each word.
