@@ -52,3 +52,12 @@ cases:
   - name: if the archive of the swarm fails, this is reported, and the engine is started again
     fail: { swarm.archive: failed }
     expect: { exit: 1, order: [swarm.stop, swarm.start] }
+
+  - name: a service that does not get its tasks back is reported after all backups
+    set: { swarm.services.web: { mode: replicated, desired: 2, running: 2, spread: {} } }
+    happen:
+      swarm.services:
+        swarm.services.web: { mode: replicated, desired: 2, running: 1, spread: {},
+          problems: [{ kind: rejected, tasks: 1, what: a cause, next: an advice }] }
+    fail: { swarm.services: timeout }
+    expect: { exit: 11, message: "cannot run: web 1/2", order: [dtr, ucp, swarm.archive] }

@@ -281,6 +281,21 @@ cases:
       never: [ucp]
       state: ucp.problem_summary(state.ucp) == ""
 
+  - name: a task that lacks its image after a manager was replaced is reported only at the end
+    world: worlds/well.yaml
+    set:
+      ucp.managers.node3.ping: unhealthy
+      dtr.replicas.bbb20e1c15b6.health: unhealthy
+      swarm.services.web: { mode: replicated, desired: 2, running: 2, spread: {} }
+    attest: []
+    happen:
+      dtr_heals: { dtr.replicas.bbb20e1c15b6.health: healthy }
+      ucp_managers.services:
+        swarm.services.web: { mode: replicated, desired: 2, running: 1, spread: {},
+          problems: [{ kind: image, tasks: 1, what: a cause, next: an advice }] }
+    fail: { ucp_managers.services: timeout }
+    expect: { exit: 11, message: "cannot run: web 1/2", order: [ucp_managers, dtr_heals] }
+
   - name: if a manager of UCP cannot be replaced, DTR is not changed
     world: worlds/well.yaml
     set: { ucp.managers.node3.ping: unhealthy }

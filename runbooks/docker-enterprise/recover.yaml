@@ -114,6 +114,12 @@ inputs:
     description: >-
       First copy the swarm folders, and the volumes of UCP and DTR, on each machine where quorate
       can run commands
+  running_tasks:
+    type: map
+    default: ${{ swarm.steady_tasks(state.swarm) }}
+    description: >-
+      The run ends with status 11 if a fault leaves a service with fewer tasks than this, such as
+      {web: 3}. The default is the number at the start, or all tasks if that is unknown
 
 state:
   swarm: { probe: swarm.cluster }
@@ -227,6 +233,7 @@ steps:
       grace: ${{ inputs.grace }}
       replacements: ${{ inputs.replacements }}
       data_path_addr: ${{ inputs.data_path_addr }}
+      running_tasks: {} # a task can need an image from DTR, whose repair follows
 
   - id: dtr_heals
     title: Wait until DTR is healthy again without help
@@ -322,3 +329,7 @@ postconditions:
       inputs:
         replicas: ${{ inputs.replicas }}
         join_on: NODE,NODE
+  - id: result-tasks-back
+    check: swarm.describe_new_failures(state.swarm, inputs.running_tasks) == ""
+    message: ${{ swarm.describe_new_failures(state.swarm, inputs.running_tasks) }}
+    fix: { advice: To find the cause or restart the tasks, runbook: swarm/repair-services }

@@ -135,3 +135,37 @@ cases:
       swarm.services: {}
       swarm.engines.node4.tasks: { shop: 1 }
     expect: { verdict: refused, message: must not replace }
+
+  - name: a service that does not get its tasks back is reported
+    happen:
+      services:
+        swarm.services.web: { mode: replicated, desired: 2, running: 1, spread: {},
+          problems: [{ kind: rejected, tasks: 1, what: a cause, next: an advice }] }
+    fail: { services: timeout }
+    expect: { exit: 11, message: "cannot run: web 1/2" }
+
+  - name: a service that lacked the same tasks before the backup is not reported
+    set: { swarm.services.web.running: 1 }
+    happen:
+      services:
+        swarm.services.web: { mode: replicated, desired: 2, running: 1, spread: {},
+          problems: [{ kind: rejected, tasks: 1, what: a cause, next: an advice }] }
+    fail: { services: timeout }
+    expect: { exit: 0, state: state.swarm.services.web.running == 1 }
+
+  - name: a service that only starts slowly is not reported
+    happen:
+      services:
+        swarm.services.web: { mode: replicated, desired: 2, running: 1, spread: {},
+          problems: [{ kind: starting, tasks: 1, what: a cause, next: an advice }] }
+    fail: { services: timeout }
+    expect: { exit: 0, state: state.swarm.services.web.running == 1 }
+
+  - name: a service that restarted in a loop before the backup is not reported
+    set: { swarm.services.web.problems: [{ kind: loop, tasks: 0, what: a cause, next: an advice }] }
+    happen:
+      services:
+        swarm.services.web: { mode: replicated, desired: 2, running: 1, spread: {},
+          problems: [{ kind: loop, tasks: 1, what: a cause, next: an advice }] }
+    fail: { services: timeout }
+    expect: { exit: 0, state: state.swarm.services.web.running == 1 }

@@ -8,7 +8,7 @@ description: |
   keep the quorum. Stopping the only manager of a swarm causes an outage, and needs --input
   outage=true --accept-risk swarm.held_quorum. If quorate dies or loses the connection, a timer
   starts the engine within two minutes. The timer runs on the same machine as the command
-  start_engine.
+  start_engine. After status 11, the backup is complete, but the swarm or a service needs a repair.
   A restore needs a machine with the same engine version, at any address. The file contains keys and
   is not encrypted, so encrypt the file before you store it. The file does not contain the unlock
   key of an autolocked swarm. Without this key, you cannot use the backup.
@@ -45,6 +45,12 @@ inputs:
     description: >-
       The command that starts the engine. The command runs on the node. If one of its words contains
       {node}, it runs on this machine instead
+  running_tasks:
+    type: map
+    default: ${{ swarm.steady_tasks(state.swarm) }}
+    description: >-
+      The run ends with status 11 if a fault leaves a service with fewer tasks than this, such as
+      {web: 3}. The default is the number at the start, or all tasks if that is unknown
 
 state:
   swarm: { probe: swarm.cluster }
@@ -171,3 +177,8 @@ postconditions:
     message: >-
       The backup is complete, but the swarm is unhealthy. ${{ swarm.problem_summary(state.swarm) }}.
       To find the repair: ${{ suggest('diagnose') }}
+  - id: result-tasks-back
+    check: swarm.describe_new_failures(state.swarm, inputs.running_tasks) == ""
+    message: >-
+      The backup is complete. ${{ swarm.describe_new_failures(state.swarm, inputs.running_tasks) }}
+    fix: { advice: To find the cause or restart the tasks, runbook: swarm/repair-services }

@@ -396,3 +396,11 @@ cases:
         volumes: [data], local_volume: true, constraints: ["node.labels.db==1"] }
       swarm.places: { node4: { config: place, node_id: old, role: worker, labels: { db: "1" } } }
     expect: { exit: 11, message: holds back the label db=1 }
+
+  - name: a service that does not get its tasks back is reported
+    happen:
+      services:
+        swarm.services.web: { mode: replicated, desired: 2, running: 1, spread: {},
+          problems: [{ kind: rejected, tasks: 1, what: a cause, next: an advice }] }
+    fail: { services: timeout }
+    expect: { exit: 11, message: "cannot run: web 1/2" }

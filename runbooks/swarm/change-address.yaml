@@ -56,6 +56,12 @@ inputs:
       The address or network interface that each node uses for container traffic, such as
       {node2: eth1}. By default, each node keeps its address if quorate can read this address. Name
       the addresses that have changed
+  running_tasks:
+    type: map
+    default: ${{ swarm.steady_tasks(state.swarm) }}
+    description: >-
+      The run ends with status 11 if a fault leaves a service with fewer tasks than this, such as
+      {web: 3}. The default is the number at the start, or all tasks if that is unknown
 
 state:
   swarm: { probe: swarm.cluster }
@@ -317,3 +323,7 @@ postconditions:
     check: state.swarm.quorum.voters >= inputs.managers
     message: ${{ swarm.describe_too_few_managers(state.swarm, inputs.managers, {}) }}
     fix: ${{ swarm.manager_fixes(state.swarm, inputs.managers) }}
+  - id: result-tasks-back
+    check: swarm.describe_new_failures(state.swarm, inputs.running_tasks) == ""
+    message: ${{ swarm.describe_new_failures(state.swarm, inputs.running_tasks) }}
+    fix: { advice: To find the cause or restart the tasks, runbook: swarm/repair-services }

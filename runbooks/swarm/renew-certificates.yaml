@@ -31,6 +31,12 @@ inputs:
     description: >-
       The address or network interface that each node uses for container traffic, such as
       {node2: eth1}. By default, each node keeps its address if quorate can read this address
+  running_tasks:
+    type: map
+    default: ${{ swarm.steady_tasks(state.swarm) }}
+    description: >-
+      The run ends with status 11 if a fault leaves a service with fewer tasks than this, such as
+      {web: 3}. The default is the number at the start, or all tasks if that is unknown
 
 state:
   swarm: { probe: swarm.cluster }
@@ -107,3 +113,7 @@ postconditions:
   - id: result-managers-agree
     check: swarm.managers_agree(state.swarm)
     message: ${{ swarm.describe_disagreement() }}
+  - id: result-tasks-back
+    check: swarm.describe_new_failures(state.swarm, inputs.running_tasks) == ""
+    message: ${{ swarm.describe_new_failures(state.swarm, inputs.running_tasks) }}
+    fix: { advice: To find the cause or restart the tasks, runbook: swarm/repair-services }

@@ -71,6 +71,7 @@ steps:
       managers: 1
       patience: 3m
       data_path_addr: ${{ inputs.data_path_addr }}
+      running_tasks: {} # swarm/restore checks the tasks, after all managers have joined
   - { id: calm, uses: swarm.until_node_states_known, on_failure: continue }
 
   - id: managers

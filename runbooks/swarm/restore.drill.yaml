@@ -21,7 +21,7 @@ cases:
         timeout: 3m
       - id: backup
         uses: runbook:swarm/backup
-        with: { node: "${{ vars.client }}", file: "${{ vars.file }}" }
+        with: { node: "${{ vars.client }}", file: "${{ vars.file }}", running_tasks: {} }
       - id: power_off
         for_each: ${{ vars.lost }}
         uses: drill.power_off

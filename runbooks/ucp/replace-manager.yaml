@@ -41,6 +41,12 @@ inputs:
     type: boolean
     default: true
     description: First copy UCP's volumes on each machine where quorate can run commands
+  running_tasks:
+    type: map
+    default: ${{ swarm.steady_tasks(state.swarm) }}
+    description: >-
+      The run ends with status 11 if a fault leaves a service with fewer tasks than this, such as
+      {web: 3}. The default is the number at the start, or all tasks if that is unknown
 
 state:
   swarm: { probe: swarm.cluster }
@@ -182,3 +188,7 @@ postconditions:
       The cluster is not healthy yet, because
       ${{ ucp.other_managers_problem(state.ucp, state.swarm, {}) }}. To see all faults:
       ${{ suggest('diagnose') }}
+  - id: result-tasks-back
+    check: swarm.describe_new_failures(state.swarm, inputs.running_tasks) == ""
+    message: ${{ swarm.describe_new_failures(state.swarm, inputs.running_tasks) }}
+    fix: { advice: To find the cause or restart the tasks, runbook: swarm/repair-services }

@@ -76,6 +76,30 @@ services.faulty_services = func {
   call = function(s) return health.labels(s, health.survey(s).faulty) end,
 }
 
+-- A service that restarts in a loop runs its tasks only by chance.
+services.steady_tasks = func {
+  summary = "steady_tasks(swarm) → running_tasks without the services that restart in a loop, or nil if the services are unknown",
+  call = function(s)
+    if not (swarm.has_quorum(s) and seen(s, "services")) then return nil end
+    return filter(swarm.running_tasks(s), function(_, name)
+      return not any(health.problems(s.services[name]), function(p) return p.kind == "loop" end)
+    end)
+  end,
+}
+
+-- A service that only starts slowly must not fail each nightly run.
+services.describe_new_failures = func {
+  summary = "describe_new_failures(swarm, before) → a sentence about the services with a fault that run fewer tasks than in " ..
+    "`before` (from steady_tasks), or \"\". Without `before`, each service that lacks tasks because of a fault counts",
+  call = function(s, before)
+    local names = filter(health.survey(s).lacking, function(name)
+      local service = s.services[name]
+      return (not before or service.running < (before[name] or 0)) and any(health.problems(service), health.is_fault)
+    end)
+    return #names == 0 and "" or "Services whose tasks cannot run: " .. table.concat(health.labels(s, names), ", ") .. "."
+  end,
+}
+
 services.stuck_services = func {
   public = true,
   summary = "stuck_services(swarm) → sorted names of the services that lack tasks although nothing is missing, so that a restart can " ..

@@ -37,6 +37,25 @@ teardown() { lab_evidence; }
 	same "-rw------- -rw-------" eval "stat -c %A '$home'/swarm.tgz '$home'/swarm.tgz.json | xargs"
 }
 
+@test "a backup reports a task that cannot start again, and the advice of diagnose brings it back" {
+	rest_depends
+	local id number start=$BATS_TEST_TMPDIR/start
+	read -r id number < <(docker_on node1 network inspect back |
+		jq -r '.[] | "\(.Id[:5]) \(.Options["com.docker.network.driver.overlay.vxlanid_list"])"')
+	cat >"$start" <<-END
+		'$lab' ssh node3 'ip link add $(printf vx-%06x "$number")-$id type vxlan id $number dstport 4789'
+		exec '$lab' start node3
+	END
+	until_ 60 tasks_run api 3
+	quorate_as backup run swarm/backup --yes --input file=stale.tgz --input node=node3 \
+		--input "stop_engine=$lab,stop,{node}" --input "start_engine=sh,$start,{node}"
+	exits backup 11
+	has_ids 'failed check' "$(last_run 'select(.type == "run.ended").checks[]?.id')" result-tasks-back
+	tar -tzf "$home/stale.tgz" swarm/docker-state.json
+	delete_stale_interface
+	until_ 60 tasks_run api 3
+}
+
 @test "a backup stops no manager if the others would lose the quorum" {
 	"$lab" stop node2
 	until_ 30 eval '[[ $(reachable_managers | xargs) = "node1 node3" ]]'
