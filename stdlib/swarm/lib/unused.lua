@@ -26,7 +26,8 @@ function lib.dissolve(s, names)
     e.members, e.cert_expires, e.joined_through, e.addresses, e.address = {}, nil, nil, nil, e.site_address
     if e.swarm_dir ~= "unknown" then e.swarm_dir, e.key_locked = "empty", false end
   end
-  s.dissolved, s.cluster, s.nodes, s.leaders, s.places = s.leader, { autolock = "unknown" }, {}, {}, nil
+  s.dissolved = s.leader or s.dissolved -- a resume can repeat the step, which then finds no leader
+  s.cluster, s.nodes, s.leaders, s.places = { autolock = "unknown" }, {}, {}, nil
   s.managers = map(swarm_lib.believed(s.engines), function(addr)
     local _, name = find(s.engines, function(e) return address.same_host(e.site_address, addr) end)
     return { name = name, addr = addr, answers = false, reachability = "unknown", in_raft = true, members = list{} }
