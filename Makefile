@@ -221,10 +221,16 @@ $(PORTABLE)/libjansson.a: FORCE
 	@mkdir -p $(@D)
 	$(Q)$(OBJCOPY) --redefine-sym utf8_encode=jansson_utf8_encode "$$($(CC) $(CROSS_FLAGS) -print-file-name=libjansson.a)" $@
 
+# Packed relocations save 0.7 MB. A static program applies them itself, which glibc can since 2.36; its elf.h then has DT_RELR
+# (https://sourceware.org/bugzilla/show_bug.cgi?id=27924). The linker of binutils 2.40 cannot pack them for arm64.
+PACK_RELOCATIONS = $(shell echo 'int x = DT_RELR + __x86_64__;' | $(CC) $(CROSS_FLAGS) -include elf.h -fsyntax-only -xc - \
+    2>/dev/null && echo -Wl,-z,pack-relative-relocs)
+
 # sed hides the linker's warnings about glibc functions that load shared libraries, because interp/io/linkage.c prevents this loading.
 $(PORTABLE)/quorate: $(MAIN) $(OUT)/build/commit.o $(PORTABLE_OBJ) $(LIB) $(PORTABLE)/libcurl.a $(PORTABLE)/libjansson.a
 	$(call say,LINK,$@)
 	$(Q)set -o pipefail; LC_ALL=C $(CC) -static-pie -s -Wl,--gc-sections $(filter-out -pie,$(ALL_LDFLAGS)) -o $@ $^ \
+		$(PACK_RELOCATIONS) \
 		$$($(PKG_CONFIG) --static --libs $(PKGS:libuv=libuv-static) libarchive libsodium openssl) $(LDLIBS) 2>&1 | sed '/: in function /d; /in statically linked applications/d; /: note: the message above/d' >&2
 
 clean:
