@@ -6,8 +6,15 @@ export REDISCLI_AUTH="it's a s3cret"
 
 setup_file() { lab_claim "$QUORATE"; crash_seed; }
 teardown_file() { lab_close; }
-setup() { cluster_up redis-server; }
+setup() {
+	cluster_up redis-server
+	until_ 10 has_offset node2
+	until_ 10 has_offset node3
+}
 teardown() { hosts_evidence; }
+
+# A replica has no offset before the first ping of a restarted primary (seen on Redis 7.0), and a failover then needs --discard.
+has_offset() { (($(cli "$1" role | tail -n 1) > 1)); }
 
 # The append-only file keeps the writes that no replica has received, so the old primary returns with other data.
 install_server() {
