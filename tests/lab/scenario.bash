@@ -82,6 +82,7 @@ lab_evidence() {
 	local voice
 	voice=$(voice)
 	[[ -z $voice ]] || { docker_on "$voice" node ls && docker_on "$voice" service ls; } 2>&1 || true
+	[[ -z $voice ]] || nodes_of "$voice" 'select(.Status.State != "ready") | "\(.ID) \(.UpdatedAt) \(.Status.Message)"' || true
 	echo "leaders: $(leaders | xargs)"
 	echo "--- changing requests"
 	"$lab" changes || true

@@ -73,6 +73,19 @@ local function set_role(ctx, with, role)
   lib.update_node(ctx, via, engine, with.node_id, function(spec) spec.Role = role end)
 end
 
+-- If its old heartbeat expires while a node registers, the leader can list it as down until its next restart (register in
+-- https://github.com/moby/swarmkit/blob/3e72cb64d/manager/dispatcher/dispatcher.go; seen on Docker Engine 28.5.2). A registration
+-- waits for a commit, which takes long while the same node joins Raft. The race is rare, so the start also follows a timeout.
+local function await_expiry(ctx, with)
+  local _, engine = lib.spokesman(ctx, with.node)
+  ctx.progress("waiting until the leader lists " .. with.node .. " as down")
+  lib.poll(ctx, patience, 1, function()
+    local record = lib.record(engine, with.node_id)
+    return record and contains({ "down", "disconnected" }, record.Status.State) or swarm.ask_engine(ctx, with.node).answers
+  end)
+  ctx.progress("starting the engine")
+end
+
 local function finish_demotion(ctx, with)
   local _, engine = lib.spokesman(ctx, with.node)
   local function await(is_wanted)
@@ -95,7 +108,7 @@ end
 return action {
   summary  = "Start or restart an engine, and first move damaged files aside that can be rebuilt",
   describe = "start the engine of ${node}",
-  timeout  = "10m",
+  timeout  = "15m",
   inputs   = {
     node = { type = "node", required = true, description = "node that has the engine" },
     node_id = { type = "string", required = true, description = "node ID that its files must have" },
@@ -119,6 +132,7 @@ return action {
 
   run = function(ctx, with)
     local node, problem, aside = with.node, nil, ctx.run.remembered
+    if with.demoted then await_expiry(ctx, with) end
     local e = swarm.ask_engine(ctx, node)
     local u, why = startup.read(ctx, node, e)
     if not u then return ctx.fail(node .. ": quorate could not examine its engine: " .. why) end
