@@ -112,7 +112,9 @@ steps:
         effect: { swarm: "${{ swarm.after_restart(state.swarm, item) }}" }
         every: 2s
         timeout: 2m
-        message: ${{ swarm.describe_engine(state.swarm, item) }}.
+        message: >-
+          ${{ swarm.describe_engine(state.swarm, item) }}. It is not back in the swarm yet.
+          If this lasts: ${{ suggest('diagnose') }}
       # If tasks cannot start again, the next restart would stop the remaining ones.
       - id: tasks
         title: Wait until the services have their tasks back

@@ -110,7 +110,9 @@ steps:
     effect: { swarm: "${{ swarm.after_start(state.swarm, inputs.nodes) }}" }
     every: 2s
     timeout: 2m
-    message: The engines run. Waiting until the swarm has a leader, and lists them as ready.
+    message: >-
+      The engines run. Waiting until the swarm has a leader, and lists them as ready.
+      If this lasts: ${{ suggest('diagnose') }}
 
   - id: settle
     title: Let the swarm settle

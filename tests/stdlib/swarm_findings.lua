@@ -484,4 +484,19 @@ test("a pending engine with an old root CA must join again, and no firewall is b
   same("swarm/reset-node", finding.fix.runbook)
 end)
 
+test("a reachable manager that the leader lists as down is a fault, and is reported once", function()
+  local function is_down(s) s.nodes.id2.state = "down" end
+  same("manager_unavailable fault: The manager node2 is reachable, but the leader lists it as down, and gives it no tasks",
+       only(is_down))
+  assert(swarm.manager_unavailable.when(state(is_down), now)[1].wait)
+  same("engine_error fault: node2 is not connected to the swarm yet", only(function(s)
+    is_down(s)
+    s.engines.node2.local_state = "pending"
+  end))
+  for _, engine in ipairs{ { answers = false, hangs = true }, { answers = false, startup = { damaged = {} } } } do
+    same("", found("manager_unavailable", function(s) s.nodes.id2.state, s.engines.node2 = "down", engine end))
+  end
+  same("", found("manager_unavailable", function(s) s.nodes.id2.state, s.nodes.id2.ghost = "down", true end))
+end)
+
 H.run()

@@ -362,11 +362,19 @@ findings.manager_unavailable = finding {
     local counts = list{ "The swarm has " .. s.quorum.answering .. " of " .. s.quorum.voters .. " managers, and its quorum needs " .. s.quorum.needed }
     for id, m in pairs(filter(s.managers, function(m) return not trouble.is_explained(s, m.name or "") end)) do
       local e, name, n = m.name and s.engines[m.name], lib.label(m, id), s.nodes[id]
-      if id == s.leader and n and n.state == "down" and not settling.hides_symptoms(s) then
+      local is_down = n and n.state == "down" and not settling.hides_symptoms(s)
+      if id == s.leader and is_down then
         r[#r + 1] = { what = name .. " leads the swarm, but its own record says that it is down", evidence = list{ n.message },
                       advice = "Look at the log of the engine on " .. name .. ", and restart this engine",
                       fix = restart_plan.fix(s, list{ name }) }
         with_log(r[#r], s, list{ name })
+      elseif is_down and m.reachability == "reachable" and not n.ghost and not (e and (is_broken(e) or e.hangs or e.startup)) then
+        r[#r + 1] = { what = "The manager " .. name .. " is reachable, but the leader lists it as down, and gives it no tasks",
+                      evidence = list{ n.message }, wait = { text = "the heartbeat of " .. name, timeout = "60s" },
+                      advice = "If this lasts, check that " .. name .. " reaches TCP port " .. manager_port(s) ..
+                        " of the leader. " .. restart_advice(list{ name }) }
+        with_log(r[#r], s, list{ name })
+        restart_plan.offer(r[#r], s, list{ name }, "To restart it")
       elseif id ~= s.leader and e and e.answers and e.node_id == id and m.reachability == "unreachable" and not is_broken(e) then
         local leader = s.leader and s.managers[s.leader]
         r[#r + 1] = { what = "The leader cannot reach the manager " .. name .. ", although its engine answers quorate", evidence = counts,

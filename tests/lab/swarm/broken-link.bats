@@ -75,3 +75,16 @@ well() {
 	until_ 60 same "node1 node2 node3" eval 'reachable_managers | xargs'
 	well
 }
+
+@test "a manager that the leader reaches, but that cannot report to it, is a fault" {
+	local leader other rule=(OUTPUT -p tcp --dport 2377 -j DROP)
+	leader=$(nodes_of node1 'select(.ManagerStatus.Leader) | .Description.Hostname')
+	other=node$((${leader#node} % 3 + 1))
+	"$lab" ssh "$other" iptables -I "${rule[@]}"
+	until_ 60 same 'down reachable' nodes_of "$leader" \
+		"select(.Description.Hostname == \"$other\") | .Status.State + \" \" + .ManagerStatus.Reachability"
+	diagnoses swarm.manager_unavailable
+	json_of findings 'select(.finding == "swarm.manager_unavailable") | tojson' | grep "$other reaches TCP port 2377"
+	"$lab" ssh "$other" iptables -D "${rule[@]}"
+	well
+}
