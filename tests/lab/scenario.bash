@@ -83,6 +83,8 @@ lab_evidence() {
 	voice=$(voice)
 	[[ -z $voice ]] || { docker_on "$voice" node ls && docker_on "$voice" service ls; } 2>&1 || true
 	[[ -z $voice ]] || nodes_of "$voice" 'select(.Status.State != "ready") | "\(.ID) \(.UpdatedAt) \(.Status.Message)"' || true
+	[[ -z $voice ]] || docker_on "$voice" service ls -q | xargs -r timeout 30 "$lab" docker "$voice" service ps --no-trunc \
+		--format '{{.Name}} {{.Node}} {{.DesiredState}} {{.CurrentState}} {{.Error}}' | head -n 40 || true
 	echo "leaders: $(leaders | xargs)"
 	echo "--- changing requests"
 	"$lab" changes || true
