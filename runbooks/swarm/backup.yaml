@@ -145,6 +145,7 @@ steps:
     with:
       node: ${{ inputs.node }}
       command: ${{ inputs.start_engine }}
+      retry_stop_command: ${{ inputs.stop_engine }}
       root: ${{ steps.stop.outputs.root }}
       locked: ${{ steps.stop.outputs.autolock }}
 

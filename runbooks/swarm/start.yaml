@@ -74,10 +74,11 @@ steps:
         title: Start the engine of ${{ item.name }}
         note:
           - >-
-            ${{ count(item.damaged) > 0
+            ${{ #item.damaged > 0
             and "First moves the damaged " .. table.concat(item.damaged, " and ") .. " aside"
             or "" }}
           - ${{ item.demoted and "It is a manager for a moment, to finish its demotion" or "" }}
+          - Restarts it once if it stays down
         if: not item.runs and not item.empty
         uses: swarm.repair_engine
         with: &engine
@@ -87,6 +88,7 @@ steps:
           managers: ${{ item.managers }}
           demoted: ${{ item.demoted or nil }}
           start_command: ${{ inputs.start_engine }}
+          retry_stop_command: ${{ inputs.stop_engine }}
       - <<: *start
         id: restart
         title: Restart the engine of ${{ item.name }}, which stops its containers

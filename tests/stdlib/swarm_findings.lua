@@ -499,4 +499,14 @@ test("a reachable manager that the leader lists as down is a fault, and is repor
   same("", found("manager_unavailable", function(s) s.nodes.id2.state, s.nodes.id2.ghost = "down", true end))
 end)
 
+test("the plan of a resumed start expects an engine that runs already to become ready", function()
+  for _, local_state in ipairs{ "active", "pending" } do
+    local s = state(function(s) s.nodes.id2.state, s.engines.node2.local_state = "unknown", local_state end).swarm
+    s.managers.id2.reachability = "unreachable"
+    local function is_back(started) return swarm.have_started(swarm.after_start(s, list{ started }), list{ "node2" }) end
+    same(true, is_back("node2"))
+    same(false, is_back("node3"))
+  end
+end)
+
 H.run()

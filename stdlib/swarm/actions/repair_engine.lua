@@ -2,6 +2,7 @@
 -- that follows this action in swarm/start has the prediction.
 
 local control, restart, startup = library "swarm/engine_control", library "swarm/restart", library "swarm/startup"
+local registration = library "swarm/registration"
 
 local patience = 120 -- seconds
 
@@ -73,19 +74,6 @@ local function set_role(ctx, with, role)
   lib.update_node(ctx, via, engine, with.node_id, function(spec) spec.Role = role end)
 end
 
--- If its old heartbeat expires while a node registers, the leader can list it as down until its next restart (register in
--- https://github.com/moby/swarmkit/blob/3e72cb64d/manager/dispatcher/dispatcher.go; seen on Docker Engine 28.5.2). A registration
--- waits for a commit, which takes long while the same node joins Raft. The race is rare, so the start also follows a timeout.
-local function await_expiry(ctx, with)
-  local _, engine = lib.spokesman(ctx, with.node)
-  ctx.progress("waiting until the leader lists " .. with.node .. " as down")
-  lib.poll(ctx, patience, 1, function()
-    local record = lib.record(engine, with.node_id)
-    return record and contains({ "down", "disconnected" }, record.Status.State) or swarm.ask_engine(ctx, with.node).answers
-  end)
-  ctx.progress("starting the engine")
-end
-
 local function finish_demotion(ctx, with)
   local _, engine = lib.spokesman(ctx, with.node)
   local function await(is_wanted)
@@ -117,6 +105,7 @@ return action {
     demoted = { type = "boolean", description = "the node was demoted, but still has the certificate of a manager" },
     managers = { type = "map", default = {}, description = "addresses by node ID, for a new state.json" },
     stop_command = { type = "list", items = "string", description = "allows a restart; see `command` of swarm.stop_engine" },
+    retry_stop_command = { type = "list", items = "string", description = "see swarm.start_engine" },
     start_command = { type = "list", items = "string", required = true, description = "see `command` of swarm.start_engine" },
   },
   outputs  = { aside = { type = "string", description = "folder with the damaged files, if there were any" } },
@@ -132,7 +121,6 @@ return action {
 
   run = function(ctx, with)
     local node, problem, aside = with.node, nil, ctx.run.remembered
-    if with.demoted then await_expiry(ctx, with) end
     local e = swarm.ask_engine(ctx, node)
     local u, why = startup.read(ctx, node, e)
     if not u then return ctx.fail(node .. ": quorate could not examine its engine: " .. why) end
@@ -141,6 +129,7 @@ return action {
       return ctx.fail(node .. ": its files do not have the node ID " .. with.node_id .. " now")
     end
     local must_demote = with.demoted and (u.has_old_role or u.role == "manager")
+    local has_started = false
     local function change()
       local done
       if with.empty then done, aside = move_folder(ctx, node, u) else done, aside = move_aside(ctx, with, u) end
@@ -150,11 +139,12 @@ return action {
       problem = restart.around(ctx, { node = node, root = u.root, stop_command = with.stop_command,
                                       start_command = with.start_command }, change)
       if problem then return fail(ctx, node, {}, problem) end
+      has_started = true
     elseif e.local_state == "locked" or not e.answers and not u.has_process then -- a locked engine has not opened these files
       local done = change()
       if not done.ok then return ctx.fail(node .. ": quorate could not move the damaged files: " .. tostring(done.message)) end
       if must_demote and not e.answers then set_role(ctx, with, "manager") end
-      if not e.answers then problem = start(ctx, with) end
+      if not e.answers then has_started, problem = true, start(ctx, with) end
     end
     e = restart.await_engine(ctx, node)
     if not e.answers or e.local_state == "error" then
@@ -163,6 +153,7 @@ return action {
     end
     if e.local_state == "locked" then control.unlock(ctx, node) end
     if must_demote then finish_demotion(ctx, with) end
+    if has_started then registration.repeat_if_lost(ctx, node, with.retry_stop_command, with.start_command) end
     return { aside = aside }
   end,
 }

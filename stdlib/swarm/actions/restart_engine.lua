@@ -2,7 +2,7 @@
 -- swarm/restart has the prediction.
 
 local control, restart, startup = library "swarm/engine_control", library "swarm/restart", library "swarm/startup"
-local docker, task_data = library "docker", library "swarm/task_data"
+local docker, registration, task_data = library "docker", library "swarm/registration", library "swarm/task_data"
 
 local patience = 90 -- seconds until the leader knows that the old tasks have ended
 
@@ -108,12 +108,14 @@ return action {
       ctx.log(node .. ": its engine answers again, so quorate does not restart it")
       return {}
     end
-    if pids == before.pids or not e.answers then -- otherwise, an earlier attempt has restarted it
+    local must_restart = pids == before.pids or not e.answers -- otherwise, an earlier attempt has restarted it
+    if must_restart then
       local problem = restart.around(ctx, { node = node, root = facts.root, stop_command = with.stop_command, kills = with.hangs,
                                             start_command = with.start_command }, function() return { ok = true } end)
       if problem then return ctx.fail(node .. ": " .. problem .. ". Its log: journalctl -u docker") end
     end
     if select(2, lib.info(ctx, node, 30)).LocalNodeState == "locked" then unlock(ctx, node, key) end
+    if must_restart then registration.repeat_if_lost(ctx, node, with.stop_command, with.start_command) end
     if next(before.tasks or {}) then await_report(ctx, node, facts.node_id, before.tasks) end
     return {}
   end,

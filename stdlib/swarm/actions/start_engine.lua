@@ -4,14 +4,17 @@
 -- quorate reads the unlock key from another manager. quorate sends the key only to the locked engine.
 
 local control, restart = library "swarm/engine_control", library "swarm/restart"
+local registration = library "swarm/registration"
 
 return action {
   summary  = "Start the engine of a node with a command of the site, and unlock the engine if another manager returns the key",
   describe = "start the engine of ${node}",
-  timeout  = "5m",
+  timeout  = "10m",
   inputs   = { node = { type = "node", required = true, description = "node that has the engine" },
                command = { type = "list", items = "string", default = { "systemctl", "start", "docker" },
                            description = "command that starts the engine on the node. If it contains {node}, it runs on this machine, and {node} stands for the node's name" },
+               retry_stop_command = { type = "list", items = "string",
+                                      description = "allows one restart, if the leader still lists the node as down" },
                root = { type = "string", description = "DockerRootDir of the engine, if known" },
                locked = { type = "boolean", default = false, description = "the swarm is autolocked" },
                old_address = { type = "address", description = "the address in the backup, if the node has another one" },
@@ -46,6 +49,7 @@ return action {
   run = function(ctx, with)
     local node = with.node
     local timer, state = control.find_timer(ctx, node, with.command)
+    local may_retry = with.retry_stop_command and not ctx.docker(node):get("/_ping", { timeout = 5 }).ok
     local done
     local e = control.renewing(ctx, timer, function()
       -- The timer's start command may still run. A second start command at the same time could start a second engine.
@@ -65,6 +69,7 @@ return action {
     if timer then control.remove_timer(ctx, timer) end
     -- A restored manager has no quorum, so an unlock by hand would hang, and block the forced cluster.
     if e.local_state == "locked" and not with.restored then control.unlock(ctx, node) end
+    if may_retry then registration.repeat_if_lost(ctx, node, with.retry_stop_command, with.command) end
     return {}
   end,
 }

@@ -88,8 +88,10 @@ end
 
 -- An engine that has started without a leader is "pending" until the swarm has one. A manager among them can lack
 -- ControlAvailable, although it votes (seen on Docker Engine 20.10.24).
-local function predict_waiting_engines(s)
-  local waiting = filter(s.engines, function(e) return e.answers and e.local_state == "pending" and not e.has_old_root end)
+local function predict_waiting_engines(s, names)
+  local waiting = filter(s.engines, function(e, name)
+    return e.answers and e.local_state == "pending" and not e.has_old_root and contains(names, name)
+  end)
   for _, e in pairs(waiting) do
     local member = s.managers[e.node_id or ""]
     if member then e.control, member.answers = true, true end
@@ -114,10 +116,13 @@ m.after_start = func {
         e.members = map(s.managers, "addr")
       end
     end
-    for name, e in pairs(next(s.nodes) == nil and s.engines or {}) do -- without a leader, the probe has read no records
-      if e.answers then ids[name] = e.node_id end
+    -- Without a leader, the probe has read no records. In a resumed run, an engine can run before its record is ready.
+    for name, e in pairs(s.engines) do
+      if e.answers and (next(s.nodes) == nil or contains(names, name) and s.nodes[e.node_id or ""]) then ids[name] = e.node_id end
+      local member = e.answers and contains(names, name) and s.managers[e.node_id or ""]
+      if member then member.reachability = "unknown" end
     end
-    if swarm.has_quorum(before) then lib.settle(s) else predict_waiting_engines(s) end
+    predict_waiting_engines(s, swarm.has_quorum(before) and names or keys(s.engines))
     for name, id in pairs(s.quorum.held and ids or {}) do
       local e = s.engines[name]
       s.nodes[id] = s.nodes[id] or lib.new_record(name, e, e.control and "manager" or "worker", e.control)

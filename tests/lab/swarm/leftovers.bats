@@ -86,7 +86,6 @@ follows_leader() { [[ $(nodes_of node1 .Status.State | sort -u) = ready ]]; }
 	lab_up 2 --workers 1 --ssh
 	local id
 	id=$(swarm_of node2 .NodeID)
-	docker_on node1 swarm update --dispatcher-heartbeat 10s
 	docker_on node1 node promote node2
 	until_ 60 same true swarm_of node2 .ControlAvailable
 	sleep 5
@@ -97,6 +96,4 @@ follows_leader() { [[ $(nodes_of node1 .Status.State | sort -u) = ready ]]; }
 	exits repair 0
 	same "$id false" swarm_of node2 '"\(.NodeID) \(.ControlAvailable)"'
 	same 1 swarm_of node1 .Managers
-	# An earlier start could register at the moment of this expiry, and the node would stay down.
-	grep -oE "expiration for worker $id|nodes/$id/update" "$("$lab" log node1)" | xargs | grep 'expiration.*update.*update'
 }
