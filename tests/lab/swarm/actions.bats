@@ -385,7 +385,10 @@ ucp_volumes() { docker_on "$1" volume ls -q | grep '^ucp-' | sort; }
 	replace node3
 	until_ 30 docker_on node3 swarm join --token "$(docker_on node1 swarm join-token -q manager)" "10.99.$QUORATE_LAB_NET.1:2377"
 	managers_are node1 node3
-	until_ 60 same 'active true' raft_state node3
+	# A new manager first gets a snapshot that does not list it. Without the rest of the log, it never calls an election, and
+	# keeps its leader (seen on Docker Engine 20.10.24). A change of two managers needs the whole log on both.
+	until_ 30 docker_on node1 node update --label-add joined node1
+	until_ 30 docker_on node1 node update --label-rm joined node1
 	cp -a "$root/swarm" "$work/old-swarm"
 	"$lab" sever node1 node3
 	until_ 60 no_quorum node1
