@@ -12,7 +12,7 @@ local function make_record(words, i)
 end
 
 -- The number of restarts of node1. `case`: the records, of which the second one leads, and optionally `facts`, `local_state`,
--- `pending_until` and `ready_at` (in seconds), and `after`, the local state after a restart.
+-- `pending_until` and `ready_at` (in seconds), and `after`, the local state after a restart. Sets `log` to the last line.
 local function count_restarts(case)
   local seconds, restarts, records = 0, 0, H.env.map({ table.unpack(case) }, make_record)
   local function get(node, path)
@@ -21,7 +21,8 @@ local function count_restarts(case)
     local own = node == "node1" and { NodeID = "id1", LocalNodeState = state } or { NodeID = "id2", ControlAvailable = true }
     return { ok = true, body = ({ ["/info"] = { Swarm = own }, ["/nodes"] = records, ["/nodes/id1"] = records[1] })[path] }
   end
-  local ctx = { nodes = { node1 = { docker = true }, node2 = { docker = true } }, log = tostring, progress = tostring }
+  local ctx = { nodes = { node1 = { docker = true }, node2 = { docker = true } }, progress = tostring }
+  function ctx.log(line) case.log = line end
   function ctx.fail(message) error(message, 0) end
   function ctx.now() return seconds * 1000 end
   function ctx.sleep(pause) seconds = seconds + pause end
@@ -29,7 +30,7 @@ local function count_restarts(case)
   function ctx.docker(node) return { get = function(_, path) return get(node, path) end } end
   swarm.ask_engine = function() return {} end
   H.libs["swarm/last_probe"] = { get = function() return { leader = "id2", managers = { id2 = { name = "node2" } } } end }
-  H.libs["swarm/startup"] = { read = function() return case.facts or { node_id = "id1" } end }
+  H.libs["swarm/startup"] = { read = function() return case.facts == nil and { node_id = "id1" } or case.facts end }
   H.libs["swarm/restart"] = { around = function() restarts = restarts + 1 end }
   library("swarm/registration").repeat_if_lost(ctx, "node1", { "stop" }, { "start" })
   return restarts
@@ -55,6 +56,12 @@ end)
 test("an engine does not restart without the certificate of its role", function()
   same(0, count_restarts{ "worker down", well, facts = {} })
   same(0, count_restarts{ "worker down", well, facts = { node_id = "id1", has_old_role = true } })
+end)
+
+test("unreadable files prevent a restart, and are no missing certificate", function()
+  local case = { "worker down", well, facts = false }
+  same(0, count_restarts(case))
+  assert(case.log:find("could not read its files", 1, true))
 end)
 
 test("an error of the engine after the restart fails the step", function()

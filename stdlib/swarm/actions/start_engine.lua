@@ -49,7 +49,7 @@ return action {
   run = function(ctx, with)
     local node = with.node
     local timer, state = control.find_timer(ctx, node, with.command)
-    local may_retry = with.retry_stop_command and not ctx.docker(node):get("/_ping", { timeout = 5 }).ok
+    local may_retry = with.retry_stop_command and ctx.docker(node):get("/_ping", { timeout = 5 }).closed
     local done
     local e = control.renewing(ctx, timer, function()
       -- The timer's start command may still run. A second start command at the same time could start a second engine.

@@ -50,8 +50,9 @@ function lib.repeat_if_lost(ctx, node, stop_command, start_command)
   if not via then return end
   local function report(rest) ctx.log(node .. ": its engine has started, but the leader still lists it as down. " .. rest) end
   local facts = startup.read(ctx, node, swarm.ask_engine(ctx, node))
+  if not facts then return report("quorate could not read its files, which it checks before a restart") end
   -- Without a certificate, a start empties the swarm folder. With that of its old role, a worker joins Raft.
-  if not facts or not facts.node_id or facts.has_old_role then return report("quorate found no certificate for a restart") end
+  if not facts.node_id or facts.has_old_role then return report("quorate found no certificate for a restart") end
   local records = ctx.docker(via):get("/nodes", { timeout = 20 })
   if not records.ok or not can_spare(records.body, id) then return report("A restart could cost the quorum") end
   report("quorate starts it once more")
