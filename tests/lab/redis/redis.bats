@@ -114,6 +114,8 @@ switches() {
 }
 
 @test "a replica of a replica does not prevent a failover" {
+	# Only the primary sends pings, so the lab's timeout would end this link 6 s after the crash (seen on Redis 7.0).
+	cli node3 config set repl-timeout 600
 	cli node3 replicaof "$(address_of node2)" 6379
 	until_ 20 same replica role node3
 	kept=$(contents node1)
