@@ -9,9 +9,11 @@
 #include "value/suggest.h"
 #include "value/yaml.h"
 
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 static bool min_coverage(const struct app *c, int *ret) {
     *ret = 0;
@@ -34,10 +36,10 @@ static size_t run_all(struct tester *t, struct test_result **ret) {
     *ret = arena_array(t->c->arena, struct test_result, n + 1);
     for (const struct test_file *f = t->files; f < t->files + t->nfiles; f++) {
         const struct test_result *first = *ret + done;
-        for (size_t k = 0; k < val_len(f->cases) && !t->interrupted; k++)
+        for (size_t k = 0; k < val_len(f->cases); k++)
             test_run(t, f, val_at(f->cases, k), &(*ret)[done++]);
         done += transcript_leftovers(t, f, *ret + done);
-        const char *message = t->c->opt.update && !t->interrupted ? transcript_update(t, f, first) : NULL;
+        const char *message = t->c->opt.update ? transcript_update(t, f, first) : NULL;
         if (message)
             out_printf(stderr, "%s\n", message);
     }
@@ -100,6 +102,14 @@ static void name_untested(const struct tester *t) {
     name_untested_of(t, words);
 }
 
+/* A signal is meant for the command. A simulated run would miss one that arrives after its last step. */
+static void end_at_once(int signo) {
+    static const char text[] = "quorate: interrupted\n";
+    (void)signo;
+    (void)!write(STDERR_FILENO, text, sizeof text - 1);
+    _exit(EXIT_INTERRUPTED);
+}
+
 int cmd_test(struct app *c) {
     struct tester t = {.c = c};
     struct test_report r = {.verbose = c->opt.verbose};
@@ -117,15 +127,15 @@ int cmd_test(struct app *c) {
     t.explored = map_new(c->arena);
     if (!test_find(&t))
         return app_report(c);
+    signal(SIGINT, end_at_once);
+    signal(SIGTERM, end_at_once);
+    if (signal(SIGHUP, SIG_IGN) != SIG_IGN) /* nohup */
+        signal(SIGHUP, end_at_once);
     struct test_result *results;
     r.nresults = run_all(&t, &results);
     for (struct map_iter it = map_iter(t.explored); map_next(&it);)
         explored_free(it.value);
     r.results = results;
-    if (t.interrupted) {
-        out_printf(stderr, "quorate: interrupted\n");
-        return EXIT_INTERRUPTED;
-    }
     bool enough = true;
     struct coverage **coverages = arena_array(c->arena, struct coverage *, map_count(t.coverages) + 1);
     for (struct map_iter it = map_iter(t.coverages); map_next(&it);) {

@@ -396,7 +396,8 @@ int exec_run(struct arena *a, const struct exec_spec *spec, struct err *err) {
                            .unwritable = map_new(a)};
     x->ev = (struct evaluator){.arena = x->scratch, .ld = spec->ld, .state = spec->state, .site = spec->site, .run = spec->run};
     x->inbox_end = &x->inbox;
-    loop_signals_end(spec->loop, interrupted, x);
+    if (!spec->leaves_signals)
+        loop_signals_end(spec->loop, interrupted, x);
     int status = EXIT_JOURNAL;
     if (spec->resume ? resume_start(x) : run_start(x)) {
         locked_started(x);

@@ -79,6 +79,7 @@ struct resume {
 
 struct exec_spec {
     bool has_terminal;       /* a person can answer a question that is only worth asking there */
+    bool leaves_signals;     /* the caller handles SIGINT, SIGTERM and SIGHUP, because the run has nothing to stop safely */
     struct loader *ld;
     struct loop *loop;
     struct store *store;

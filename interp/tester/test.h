@@ -32,7 +32,6 @@ struct tester {
     struct map *explored;  /* key of a plan → struct explored *. Cases with the same plan share the result */
     struct test_file *files;
     size_t nfiles;
-    bool interrupted;
     bool lacks_own_tests; /* the command names no tests, and the site has none */
     /* In quorate's own tests, this function carries out a plan instead of exec_run. NULL in `quorate test`. */
     int (*carry_out)(struct trial *x, const struct exec_spec *spec, struct err *err);

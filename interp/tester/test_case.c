@@ -126,16 +126,14 @@ static void rehearse(struct trial *x) {
     struct screen *screens[] = {&watcher.screen, NULL};
     const struct exec_spec spec = {.ld = &x->ld, .loop = x->loop, .store = store, .runner = x->runner, .asker = &answerer.asker, .screens = screens,
                                    .run_id = "test", .plan = x->prepared.plan, .state = x->prepared.state, .site = x->site, .run = x->run,
-                                   .about = val_map_new(a), .parallel = 4, .answers = x->answers};
+                                   .about = val_map_new(a), .parallel = 4, .answers = x->answers, .leaves_signals = true};
     x->status = x->t->carry_out ? x->t->carry_out(x, &spec, err) : exec_run(a, &spec, err);
-    if (rolls_back(x) && x->status != EXIT_INTERRUPTED && !err->nerrors)
+    if (rolls_back(x) && !err->nerrors)
         test_undo(x, &spec, err);
     store->ops->close(store);
     test_faults_of(x, err);
     struct err *injected = err_new(a);
-    if (x->status == EXIT_INTERRUPTED)
-        x->t->interrupted = true;
-    else if (!inject_judge(x->injections, injected))
+    if (!inject_judge(x->injections, injected))
         test_faults_of(x, injected);
 }
 
@@ -211,7 +209,7 @@ static bool run_it(struct trial *x) {
     struct err *unused = err_new(x->arena);
     if (!reading_mocks_judge(x->readings, val_get(x->kase, "mock"), unused))
         test_faults_of(x, unused);
-    return !x->t->interrupted;
+    return true;
 }
 
 void test_run(struct tester *t, const struct test_file *f, const struct val *kase, struct test_result *ret) {

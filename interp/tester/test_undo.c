@@ -54,7 +54,6 @@ static void roll_back(struct trial *x, struct exec_spec spec, const struct prepa
     const char *message = x->message;
     const struct val *checks = x->checks;
     const int status = exec_run(x->arena, &spec, err);
-    x->t->interrupted |= status == EXIT_INTERRUPTED;
     if (status != EXIT_DONE && !err->nerrors)
         test_fault(x, "expected that the rollback succeeds, but it ends with exit status %d: %s", status, x->message);
     x->message = message; /* the expectations about the end are those of the run */
