@@ -53,4 +53,25 @@ test("an engine joins with the port of the leader, unless the step has another a
   same("10.0.0.2:2500 eth1", joined{ node = "node2", listen_addr = "10.0.0.2:2500", data_path_addr = "eth1" })
 end)
 
+test("a failed join deletes only a new record with the host name and the address of its machine", function()
+  local function is_deleted(host, addr, created, raft, role)
+    local leader = mocks.manager("id1", { ["GET /swarm"] = { JoinTokens = { Manager = "m" } }, ["GET /version"] = {} })
+    leader["GET /info"].SystemTime = "2026-01-01T12:00:00Z"
+    local function reject()
+      table.insert(leader["GET /nodes"], { ID = "id2", CreatedAt = "2026-01-01T" .. created .. ":00Z", ManagerStatus = raft,
+        Spec = { Role = role or "manager" }, Description = { Hostname = host }, Status = { State = "ready", Addr = addr } })
+      return { status = 503, message = "rejected" }
+    end
+    local node = { ["GET /info"] = { Name = "two", Swarm = { LocalNodeState = "inactive" } }, ["POST /swarm/join"] = reject }
+    local got = mocks.act(swarm.join, { node = "node2", role = role }, { node1 = leader, node2 = node })
+    return got.asked[#got.asked] == "node1 DELETE /nodes/id2"
+  end
+  same(true, is_deleted("two", "10.0.0.2", "12:00"))
+  same(false, is_deleted("two", "10.0.0.3", "12:00"))
+  same(false, is_deleted("three", "10.0.0.2", "12:00"))
+  same(false, is_deleted("two", "10.0.0.2", "11:00"))
+  same(false, is_deleted("two", "10.0.0.2", "12:00", { Reachability = "unreachable" }))
+  same(false, is_deleted("two", "10.0.0.2", "12:00", nil, "worker")) -- a worker that has registered has joined
+end)
+
 H.run()

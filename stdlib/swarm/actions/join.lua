@@ -89,13 +89,20 @@ local function take_back(ctx, node, was_empty)
   return true
 end
 
--- An engine whose join fails at once clears its own state, but leaves a record without a host name (seen on Docker Engine
--- 28.5.2). It belongs to this step if it is the only such record since the step began. The engine must be inactive.
-local function remove_unfinished_record(ctx, with, via)
+-- A record gets its host name and its address when the engine registers, which can happen before the leader rejects a manager.
+-- Clones share a host name, and machines behind NAT share an address, so both must match.
+local function may_belong_to_machine(record, host, addr)
+  local its_host = (record.Description or {}).Hostname or ""
+  if its_host == "" then return record.Status.State ~= "ready" end
+  return record.Spec.Role == "manager" and its_host == host and address.same_host(record.Status.Addr, addr)
+end
+
+-- An engine whose join fails at once clears its own state, but leaves a record (seen on Docker Engine 28.5.2). It belongs to this
+-- step if it is the only matching record created since the step began. The engine must be inactive.
+local function remove_unfinished_record(ctx, with, via, host, addr)
   local got = ctx.docker(via):get("/nodes", { timeout = 20 })
   local unfinished = filter(got.ok and got.body or list{}, function(n)
-    return not n.ManagerStatus and ((n.Description or {}).Hostname or "") == "" and n.Status.State ~= "ready" and
-      n.Spec.Role == (with.role or "manager")
+    return not n.ManagerStatus and n.Spec.Role == (with.role or "manager") and may_belong_to_machine(n, host, addr)
   end)
   local offset = #unfinished > 0 and seen(swarm.ask_engine(ctx, via), "clock_offset_ms")
   if not offset then return end
@@ -302,10 +309,10 @@ return action {
     local tokens = engine:get("/swarm", { timeout = 20 })
     if not tokens.ok then return lib.fail(ctx, via, "GET /swarm", tokens) end
     with = places.complete(with, places.newest((places.list_configs(engine, node))))
-    if (ctx.run.attempt or 1) > 1 then remove_unfinished_record(ctx, with, via) end
+    if (ctx.run.attempt or 1) > 1 then remove_unfinished_record(ctx, with, via, answer.body.Name, addr) end
     local function clean_up()
       local is_inactive = take_back(ctx, node, true)
-      if is_inactive then remove_unfinished_record(ctx, with, via) end
+      if is_inactive then remove_unfinished_record(ctx, with, via, answer.body.Name, addr) end
       return is_inactive
     end
     ctx.progress("joining through " .. via)

@@ -49,6 +49,21 @@ firewall() { "$lab" ssh "$2" iptables "$1" "$3" -p tcp --syn --dport 2377 -j "$4
 	same r3 docker_on node1 node inspect -f '{{.Spec.Labels.rack}}' node3
 }
 
+@test "a manager that registers before the leader rejects it leaves no record" {
+	# Each connection loses its first packet, so the rejection takes a second.
+	local delay=(INPUT -p tcp --syn --dport 2377 -m statistic --mode nth --every 2 --packet 0 -j DROP)
+	firewall -I node3 INPUT REJECT
+	"$lab" ssh node3 iptables -I "${delay[@]}"
+	quorate_as slow run "${replace[@]}" --yes
+	"$lab" ssh node3 iptables -D "${delay[@]}"
+	firewall -D node3 INPUT REJECT
+	exits slow 1
+	names slow 'prospective new cluster member'
+	same 2 count nodes_of node1 .ID
+	quorate_as retried resume last --retry --yes
+	exits retried 0
+}
+
 @test "a join that hangs when quorate is killed can be resumed" {
 	# Connections open, but carry no data.
 	local rule=(INPUT -p tcp --dport 2377 -m length --length 100: -j DROP)
@@ -75,7 +90,7 @@ firewall() { "$lab" ssh "$2" iptables "$1" "$3" -p tcp --syn --dport 2377 -j "$4
 	says merge "10[.]99[.]${QUORATE_LAB_NET}[.][12]:2377"
 	same "" "$lab" changes
 	quorate_as plan plan swarm/merge --input keep=node1 --input discard_recovered=true -v
-	says plan 'LOSES.*secrets.*newer'
+	names plan 'LOSES the secrets: newer'
 }
 
 @test "a restore names the service that is newer than its backup" {

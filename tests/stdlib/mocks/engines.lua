@@ -28,7 +28,7 @@ end
 -- → { outputs | failed, unknown, asked (write requests), words (commands), logs, last (body of the last write request) }
 function mocks.act(def, with, answers, o)
   local got, now = { asked = {}, words = {}, logs = {} }, 0
-  local ctx = { run = { id = "r1" }, nodes = {} }
+  local ctx = { run = { id = "r1", since = 0 }, nodes = {} }
   for node in E.pairs(answers) do ctx.nodes[node] = { address = "10.0.0." .. node:match("%d+") } end
   function ctx.now() now = now + 1000 return now end
   function ctx.sleep() end
@@ -64,7 +64,9 @@ function mocks.act(def, with, answers, o)
       end
       return { ok = true, status = 200, body = a }
     end
-    return { get = function(_, path) return ask("GET", path) end, post = function(_, path, body) return ask("POST", path, body) end }
+    return { get = function(_, path) return ask("GET", path) end,
+             post = function(_, path, body) return ask("POST", path, body) end,
+             delete = function(_, path) return ask("DELETE", path) end }
   end
   local ok, r = pcall(def.run, ctx, with)
   if ok then got.outputs = r else assert(type(r) == "table", r) got.failed, got.unknown = r.failed, r.unknown end
