@@ -247,6 +247,20 @@ test("exchanging two folders can be repeated after an interruption", function()
   os.execute("rm -r " .. dir)
 end)
 
+test("the copy of a swarm folder begins again after a failure, and leaves no incomplete copy", function()
+  local function list_after(failures)
+    return really{ "sh", "-c", [[
+      script=$1 failures=$2 dir=$(mktemp -d) && cd "$dir" && mkdir swarm && touch swarm/log || exit
+      for n in $(seq "$failures"); do touch "swarm/vanishes-$n"; done
+      cp() { command cp "$@" && { [ "$1" = --help ] || ! rm "$(find swarm -name 'vanishes-*' | head -n 1)"; }; }
+      (set -- swarm copy; eval "$script")
+      echo $? $(find . -path './copy*' | sort)
+      rm -r "$dir"]], "test", E.library("swarm/copy_folder.sh"), tostring(failures) }.stdout
+  end
+  same("0 ./copy ./copy/log\n", list_after(2))
+  same("1\n", list_after(3))
+end)
+
 test("missing disk space is reported before the engine is stopped", function()
   local df = "Filesystem 1024-blocks Used Available Capacity Mounted on\n/dev/x 100000 1 %d 1%% /\n"
   local du = { ok = true, stdout = "5000\t/d/swarm\n" }

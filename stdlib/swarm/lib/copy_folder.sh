@@ -11,7 +11,8 @@ sparse=
 if cp --help 2>&1 | grep -q -e --sparse; then
 	sparse=--sparse=always
 	for file in "$1"/raft/wal*/*.tmp; do
-		[ ! -e "$file" ] || size=$((size - $(du -k -- "$file" | cut -f1)))
+		zeros=$(du -k -- "$file" 2>/dev/null | cut -f1)
+		size=$((size - ${zeros:-0}))
 	done
 fi
 if [ "$free" -lt $((size + reserve)) ]; then
@@ -21,6 +22,10 @@ fi
 [ "${3-}" != check ] || exit 0
 
 part=$2.incomplete-$$
-cp -a $sparse -- "$1" "$part" && { sync -f "$part" 2>/dev/null || sync; } && mv -- "$part" "$2" && exit 0
-rm -rf -- "$part"
+# The engine runs, and cp fails if a file vanishes. A manager that stops deletes its *.tmp (seen on Docker Engine 20.10.24).
+for _ in 1 2 3; do
+	error=$(cp -a $sparse -- "$1" "$part" 2>&1 && { sync -f "$part" 2>/dev/null || sync; } && mv -- "$part" "$2" 2>&1) && exit 0
+	rm -rf -- "$part" || break
+done
+printf '%s\n' "$error" >&2
 exit 1
