@@ -16,7 +16,8 @@ plant() {
 	copy_system
 	sed -i "$2" "$copy/$1"
 	run ! cmp -s "$copy/$1" "$root/runbooks/postgresql/$1"
-	quorate_as tests test "$copy" --min-coverage 100
+	# About two minutes of processor time. Beside the other jobs of the lab, this can take more than ten minutes.
+	LIMIT=1800 quorate_as tests test "$copy" --min-coverage 100
 	exits tests 0
 }
 
