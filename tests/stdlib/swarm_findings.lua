@@ -451,7 +451,8 @@ test("nodes that are missing in the gossip of the leader are a fault, unless the
     local body = { Peers = H.env.map(list(peers), function(ip) return { IP = ip } end) }
     local ctx = { now = function() return swarm.parse_time(now) + seconds * 1000 end,
                   docker = function() return { get = function() return { ok = true, body = body } end } end }
-    local gap = H.env.library("swarm/gossip").read(ctx, "node1", s.engines.node1, s, list{ { ID = "id2", UpdatedAt = now } })
+    local raw = { nodes = list{ { ID = "id2", UpdatedAt = now } }, services = {} }
+    local gap = H.env.library("swarm/gossip").read(ctx, "node1", s.engines, s, raw)
     return found("overlay_split", function(other) other.gossip_gap = gap end)
   end
   same("fault: The overlay networks are split: node1 has no contact with node2 and node3", read({ "10.0.0.1" }, 300))
@@ -467,12 +468,35 @@ test("a manager that has the ingress network, but not even itself as a peer, nee
     e.machine, e.swarm_dir, e.version = {}, "present", version
     local ctx = { now = function() return swarm.parse_time(now) end,
                   docker = function() return { get = function() return { ok = true, body = body } end } end }
-    s.gossip_gap = H.env.library("swarm/gossip").read(ctx, "node1", e, s, list{})
+    s.gossip_gap = H.env.library("swarm/gossip").read(ctx, "node1", s.engines, s, { nodes = {}, services = {} })
     return s.gossip_gap and swarm.overlay_split.when({ swarm = s }, now)[1]
   end
   same("node1", table.concat(judge("28.5.2").fix.inputs.nodes))
   assert(judge("28.5.2").advice:find("node1 has left the gossip"))
   same(nil, judge("1.12.6"))
+end)
+
+test("a leader lacks the ingress network only if a service needs it, and another engine misses a peer", function()
+  local function judge(networks, mode)
+    local s = state(function(s) s.services = { web = { overlay = true } } end).swarm
+    for _, e in pairs(s.engines) do e.machine, e.swarm_dir = {}, "present" end
+    local ctx = { now = function() return swarm.parse_time(now) end }
+    function ctx.docker(name) return { get = function() return { ok = networks[name] ~= nil, body = networks[name] } end } end
+    local endpoint = { Ports = list{ { PublishMode = mode or "ingress", PublishedPort = 80 } } }
+    local raw = { nodes = {}, services = list{ { Spec = { EndpointSpec = endpoint } } } }
+    s.gossip_gap = H.env.library("swarm/gossip").read(ctx, "node1", s.engines, s, raw)
+    return s.gossip_gap and swarm.overlay_split.when({ swarm = s }, now)[1]
+  end
+  local definition, alone = { Id = "a" }, { Id = "a", Peers = list{ { IP = "10.0.0.3" } } }
+  local finding = judge{ node1 = definition, node3 = alone }
+  same("node1", table.concat(finding.fix.inputs.nodes))
+  assert(finding.advice:find("Failed creating ingress network") and not finding.wait)
+  assert(judge{ node1 = { Id = "a", Created = now }, node3 = alone }.wait)
+  same(nil, judge({ node1 = definition, node3 = alone }, "host"))
+  same(nil, judge{ node1 = definition, node2 = definition })
+  same(nil, judge{ node1 = definition, node2 = { Id = "a", Peers = list{ {}, {}, {} } } })
+  same(nil, judge{ node1 = { Id = "b" }, node3 = alone }) -- the copy of a replaced network
+  same(nil, judge{ node3 = alone }) -- the swarm has removed the network
 end)
 
 test("a pending engine with an old root CA must join again, and no firewall is blamed", function()

@@ -98,6 +98,7 @@ findings.overlay_split = finding {
   causes = {
     "A firewall closes TCP or UDP port 7946, UDP port 4789, or the IP protocol 50 for encrypted networks.",
     "A manager has started alone, and the other engines still look for former managers.",
+    "An engine could not create the ingress network, for example because of an old VXLAN interface.",
     "The network below the machines drops VXLAN packets.",
   },
   remedy = "Open all these ports between all nodes. If they are open, restart the engine of one missing node.",

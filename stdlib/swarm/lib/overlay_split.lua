@@ -63,11 +63,19 @@ local function blame_engines(s, links, r)
   r.advice = "Restart the engine of " .. text.names(r.stale_engines) .. ", which stops the tasks there for a moment"
 end
 
+local function describe_missing_ingress(name)
+  return { what = name .. " lacks the ingress network, so the published ports do not work there", suspect = name,
+           evidence = list{ "It lists no peers in this network, although another engine does: docker network inspect ingress" },
+           advice = "Remove any cause that the log of " .. name .. "'s engine gives for 'Failed creating ingress network'. " ..
+             "Then restart this engine, which stops its tasks for a moment" }
+end
+
 -- → { what, evidence, advice, suspect, is_harmless, stale_engines }, or nil if nothing shows a split. `is_harmless`: the nodes
 -- have just connected, and no task depends on them yet. `stale_engines`: the engines whose restart is the only remedy.
 function lib.find(s)
   local gap, links = s.gossip_gap, broken_links(s)
   if not gap and #links == 0 then return nil end
+  if gap and gap.lacks_ingress then return describe_missing_ingress(gap.from) end
   local lines = describe_links(links)
   local r = { evidence = take(lines, 5), advice = advise(s), suspect = list_suspects(s)[1] }
   if #lines > 5 then r.evidence[6] = #lines - 5 .. " more pairs of nodes fail, too" end

@@ -223,7 +223,7 @@ local function read_swarm(ctx, names, engines, id, l)
   local services, raw = service_state.read(ctx, voice, engines, r.nodes, l.nodes)
   raw = raw or { services = {}, tasks = {} }
   r.services, raw.nodes = services, l.nodes
-  r.gossip_gap = library "swarm/gossip".read(ctx, voice, engines[voice], r, l.nodes)
+  r.gossip_gap = library "swarm/gossip".read(ctx, voice, engines, r, raw)
   library "swarm/firewall".read_all(ctx, engines, r, raw, ctx.now() + (seen(engines[voice], "clock_offset_ms") or 0))
   r.overlay_traffic = library "swarm/overlay_traffic".read(ctx, engines, r.nodes, raw.tasks)
   r.duplicate_addresses = library "swarm/duplicate_addresses".read(ctx, voice, r)
@@ -385,6 +385,7 @@ local one_swarm = {
                          description = "set if the overlay networks of a manager lack nodes that are ready", keys = {
     from = text("the manager"), missing = { type = "list", of = text("name"), description = "the nodes" },
     is_outside = flag("the manager takes no part in the gossip"),
+    lacks_ingress = flag("the manager has not created the ingress network, although services need it"),
     is_new = flag("one of these nodes has just connected, so the gap can close by itself") } },
   overlay_traffic = evidence{ type = "map", description = "set if overlay networks carry traffic between nodes", keys = {
     working = number("number of tested connections between two nodes that work"),

@@ -114,6 +114,26 @@ list_duplicates() {
 	diagnoses '!swarm.duplicate_addresses'
 }
 
+@test "diagnose names a leader that could not create its ingress network" {
+	local id
+	docker_on node1 service create -d --no-resolve-image --name front --publish 8080:80 --stop-signal KILL \
+		--constraint node.role==worker lab/sleep
+	id=$(docker_on node1 network inspect -f '{{index .Options "com.docker.network.driver.overlay.vxlanid_list"}}' ingress)
+	"$lab" stop node1
+	until_ 30 "$lab" ssh node1 ip link add blocker type vxlan id "$id" dstport 4789
+	"$lab" ssh node1 systemctl start docker
+	until_ 30 grep 'Failed creating ingress network' "$QUORATE_LAB/node1/log"
+	until_ 150 eval 'diagnoses swarm.overlay_split && split_has .what "^node1 lacks the ingress"'
+	same 0 count_peers
+	quorate_as lacking diagnose
+	names lacking 'Failed creating ingress network' swarm/restart 'nodes=["node1"]'
+	"$lab" ssh node1 ip link delete blocker
+	quorate_as restart run swarm/restart --input nodes=node1 --yes
+	exits restart 0
+	same 3 count_peers
+	docker_on node1 service rm front
+}
+
 @test "diagnose names a node whose firewall closes the port of the gossip" {
 	"$lab" ssh node3 'for p in tcp udp; do iptables -I INPUT -p $p --dport 7946 -j DROP;
 		iptables -I OUTPUT -p $p --dport 7946 -j DROP; done'
