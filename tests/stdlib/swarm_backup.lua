@@ -248,17 +248,19 @@ test("exchanging two folders can be repeated after an interruption", function()
 end)
 
 test("the copy of a swarm folder begins again after a failure, and leaves no incomplete copy", function()
-  local function list_after(failures)
+  local function list_after(failures, free_kib)
     return really{ "sh", "-c", [[
-      script=$1 failures=$2 dir=$(mktemp -d) && cd "$dir" && mkdir swarm && touch swarm/log || exit
+      script=$1 failures=$2 left=$3 dir=$(mktemp -d) && cd "$dir" && mkdir swarm && touch swarm/log || exit
       for n in $(seq "$failures"); do touch "swarm/vanishes-$n"; done
       cp() { command cp "$@" && { [ "$1" = --help ] || ! rm "$(find swarm -name 'vanishes-*' | head -n 1)"; }; }
+      df() { echo; if [ -e copy.incomplete-$$ ]; then echo "$left 1% /"; else echo '999999 1% /'; fi; }
       (set -- swarm copy; eval "$script")
       echo $? $(find . -path './copy*' | sort)
-      rm -r "$dir"]], "test", E.library("swarm/copy_folder.sh"), tostring(failures) }.stdout
+      rm -r "$dir"]], "test", E.library("swarm/copy_folder.sh"), tostring(failures), free_kib or "999999" }.stdout
   end
   same("0 ./copy ./copy/log\n", list_after(2))
   same("1\n", list_after(3))
+  same("1\n", list_after(1, "0")) -- the copy has filled the disk
 end)
 
 test("missing disk space is reported before the engine is stopped", function()
