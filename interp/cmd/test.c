@@ -102,7 +102,7 @@ static void name_untested(const struct tester *t) {
     name_untested_of(t, words);
 }
 
-/* A signal is meant for the command. A simulated run would miss one that arrives after its last step. */
+/* The command handles signals itself, because a simulated run would miss one that arrives after its last step. */
 static void end_at_once(int signo) {
     static const char text[] = "quorate: interrupted\n";
     (void)signo;
