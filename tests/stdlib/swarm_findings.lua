@@ -476,10 +476,11 @@ test("a manager that has the ingress network, but not even itself as a peer, nee
   same(nil, judge("1.12.6"))
 end)
 
-test("a leader lacks the ingress network only if a service needs it, and another engine misses a peer", function()
+test("a leader lacks the ingress network only if a service needs it, and another engine misses it", function()
   local function judge(networks, mode)
     local s = state(function(s) s.services = { web = { overlay = true } } end).swarm
     for _, e in pairs(s.engines) do e.machine, e.swarm_dir = {}, "present" end
+    s.engines.node1.address = "10.0.0.1"
     local ctx = { now = function() return swarm.parse_time(now) end }
     function ctx.docker(name) return { get = function() return { ok = networks[name] ~= nil, body = networks[name] } end } end
     local endpoint = { Ports = list{ { PublishMode = mode or "ingress", PublishedPort = 80 } } }
@@ -491,12 +492,21 @@ test("a leader lacks the ingress network only if a service needs it, and another
   local finding = judge{ node1 = definition, node3 = alone }
   same("node1", table.concat(finding.fix.inputs.nodes))
   assert(finding.advice:find("Failed creating ingress network") and not finding.wait)
-  assert(judge{ node1 = { Id = "a", Created = now }, node3 = alone }.wait)
+  assert(judge{ node1 = { Id = "a", Created = now }, node3 = alone }.advice:find("wait two minutes"))
+  same(nil, judge{ node1 = definition, node2 = { Id = "a", Peers = list{ { IP = "10.0.0.1" }, { IP = "10.0.0.2" } } } })
   same(nil, judge({ node1 = definition, node3 = alone }, "host"))
   same(nil, judge{ node1 = definition, node2 = definition })
   same(nil, judge{ node1 = definition, node2 = { Id = "a", Peers = list{ {}, {}, {} } } })
   same(nil, judge{ node1 = { Id = "b" }, node3 = alone }) -- the copy of a replaced network
   same(nil, judge{ node3 = alone }) -- the swarm has removed the network
+end)
+
+test("only the restart of the leader gives it the ingress network", function()
+  for node, stays in pairs{ node1 = false, node2 = true } do
+    local after = state(function(s) s.gossip_gap = { from = "node1", missing = list{ "node2" }, lacks_ingress = true } end)
+    swarm.restart_engine.effect(after, { node = node })
+    same(stays, after.swarm.gossip_gap ~= nil)
+  end
 end)
 
 test("a pending engine with an old root CA must join again, and no firewall is blamed", function()

@@ -68,7 +68,8 @@ return action {
     if not e or not (e.answers or e.hangs) then return false, "its engine does not run" end
     e.firewall, e.has_old_error = nil, nil
     local gap = state.swarm.gossip_gap
-    if gap and (gap.from == with.node or contains(gap.missing, with.node)) then -- an engine joins the gossip at its start
+    -- An engine creates the ingress network and joins the gossip at its start.
+    if gap and (gap.from == with.node or not gap.lacks_ingress and contains(gap.missing, with.node)) then
       state.swarm.gossip_gap, state.swarm.overlay_traffic = nil, nil
     end
     local broken = (state.swarm.overlay_traffic or {}).broken or list{}

@@ -23,17 +23,20 @@ local function read_ingress(ctx, name)
 end
 
 -- An engine that fails to create its copy of the network only logs this (setupIngress in daemon/network.go). A manager then
--- answers with the swarm's definition, without peers. An absent field proves nothing, so another engine must miss a peer, too.
+-- answers with the swarm's definition, without peers. An absent field proves nothing, so another engine must miss the manager.
 local function is_missed_by_others(ctx, manager, engines, ready, id)
   local others = filter(engines, function(e, name) return name ~= manager and e.answers and ready[e.node_id or ""] ~= nil end)
   for _, name in ipairs(take(keys(others), max_other_engines)) do
     local its = read_ingress(ctx, name)
-    if its and its.Id == id and #(its.Peers or {}) > 0 then return #its.Peers < count(ready) end
+    if its and its.Id == id and #(its.Peers or {}) > 0 then
+      return #its.Peers < count(ready) and
+        not any(its.Peers, function(peer) return address.same_host(peer.IP, engines[manager].address) end)
+    end
   end
   return false
 end
 
--- → the value of state.swarm.gossip_gap, or nil. `r`: the swarm with nodes and services. `raw`: both, from the API.
+-- → the value of state.swarm.gossip_gap, or nil. `r`: the swarm with nodes and services. `raw`: those of the API.
 function lib.read(ctx, manager, engines, r, raw)
   local ready = filter(r.nodes, function(n) return n.state == "ready" and not n.ghost end)
   if count(ready) < 2 or not any(seen(r, "services") or {}, "overlay") then return nil end

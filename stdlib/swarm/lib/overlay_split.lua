@@ -63,11 +63,12 @@ local function blame_engines(s, links, r)
   r.advice = "Restart the engine of " .. text.names(r.stale_engines) .. ", which stops the tasks there for a moment"
 end
 
-local function describe_missing_ingress(name)
+local function describe_missing_ingress(name, is_new)
   return { what = name .. " lacks the ingress network, so the published ports do not work there", suspect = name,
-           evidence = list{ "It lists no peers in this network, although another engine does: docker network inspect ingress" },
-           advice = "Remove any cause that the log of " .. name .. "'s engine gives for 'Failed creating ingress network'. " ..
-             "Then restart this engine, which stops its tasks for a moment" }
+           evidence = list{ "It lists no peers in this network, but another engine lists some: docker network inspect ingress" },
+           advice = (is_new and "If it has just started, wait two minutes. " or "") .. "Search the engine's log on " .. name ..
+             " for 'Failed creating ingress network', and remove the cause. Then restart this engine, which " ..
+             "stops its tasks for a moment" }
 end
 
 -- → { what, evidence, advice, suspect, is_harmless, stale_engines }, or nil if nothing shows a split. `is_harmless`: the nodes
@@ -75,7 +76,7 @@ end
 function lib.find(s)
   local gap, links = s.gossip_gap, broken_links(s)
   if not gap and #links == 0 then return nil end
-  if gap and gap.lacks_ingress then return describe_missing_ingress(gap.from) end
+  if gap and gap.lacks_ingress then return describe_missing_ingress(gap.from, gap.is_new) end
   local lines = describe_links(links)
   local r = { evidence = take(lines, 5), advice = advise(s), suspect = list_suspects(s)[1] }
   if #lines > 5 then r.evidence[6] = #lines - 5 .. " more pairs of nodes fail, too" end
