@@ -477,11 +477,12 @@ test("a manager that has the ingress network, but not even itself as a peer, nee
 end)
 
 test("a leader lacks the ingress network only if a service needs it, and another engine misses it", function()
-  local function judge(networks, mode)
+  local function judge(networks, mode, later)
     local s = state(function(s) s.services = { web = { overlay = true } } end).swarm
     for _, e in pairs(s.engines) do e.machine, e.swarm_dir = {}, "present" end
     s.engines.node1.address = "10.0.0.1"
     local ctx = { now = function() return swarm.parse_time(now) end }
+    function ctx.sleep() networks.node1 = assert(later) end
     function ctx.docker(name) return { get = function() return { ok = networks[name] ~= nil, body = networks[name] } end } end
     local endpoint = { Ports = list{ { PublishMode = mode or "ingress", PublishedPort = 80 } } }
     local raw = { nodes = {}, services = list{ { Spec = { EndpointSpec = endpoint } } } }
@@ -499,6 +500,12 @@ test("a leader lacks the ingress network only if a service needs it, and another
   same(nil, judge{ node1 = definition, node2 = { Id = "a", Peers = list{ {}, {}, {} } } })
   same(nil, judge{ node1 = { Id = "b" }, node3 = alone }) -- the copy of a replaced network
   same(nil, judge{ node3 = alone }) -- the swarm has removed the network
+  local attempt = { Id = "a", Containers = { ["ep-1"] = {} }, Peers = list{ { IP = "10.0.0.1" } } }
+  local created = { Id = "a", Containers = { ["ingress-sbox"] = {} }, Peers = list{ {}, {}, {} } }
+  same(finding.what, judge({ node1 = attempt, node3 = alone }, nil, definition).what)
+  same(nil, judge({ node1 = attempt, node3 = alone }, nil, created))
+  assert(judge({ node1 = attempt, node3 = alone }, nil, attempt).what:find("no contact"))
+  same(nil, judge{ node1 = created }) -- without a pause
 end)
 
 test("only the restart of the leader gives it the ingress network", function()

@@ -9,17 +9,32 @@ local lib = {}
 -- https://github.com/moby/moby/blob/v20.10.24/libnetwork/networkdb/networkdb.go).
 local patience = 120
 local max_other_engines = 3 -- each request can take 10 s
+local max_creation_seconds = 5 -- an idle engine needs about one
+
+local function has_sandbox(ingress) return (ingress.Containers or {})["ingress-sbox"] ~= nil end
 
 -- An engine with its own copy of the network lists at least itself. A force can end its gossip until the next restart (seen on
 -- Docker Engine 28.5.2). Docker Engine 1.12 lacks the field.
 local function is_outside_gossip(ingress, e)
-  local has_copy = (ingress.Containers or {})["ingress-sbox"] ~= nil
-  return has_copy and #(ingress.Peers or {}) == 0 and not string.find(e.version or "", "^1%.12%.")
+  return has_sandbox(ingress) and #(ingress.Peers or {}) == 0 and not string.find(e.version or "", "^1%.12%.")
 end
 
 local function read_ingress(ctx, name)
   local got = ctx.docker(name):get("/networks/ingress", { timeout = 10 })
   return got.ok and got.body or nil
+end
+
+-- A new copy joins the gossip before it gets its sandbox, and vanishes if that fails (NewNetwork in
+-- https://github.com/moby/libnetwork/blob/master/controller.go). Docker Engine 20.10.24 tries again after each change of its
+-- node's record. The peers of such an attempt would blame the other nodes.
+local function read_settled_ingress(ctx, name)
+  local ingress = read_ingress(ctx, name)
+  for _ = 1, max_creation_seconds do
+    if not (ingress and ingress.Containers) or #(ingress.Peers or {}) == 0 or has_sandbox(ingress) then break end
+    ctx.sleep(1)
+    ingress = read_ingress(ctx, name)
+  end
+  return ingress
 end
 
 -- An engine that fails to create its copy of the network only logs this (setupIngress in daemon/network.go). A manager then
@@ -40,7 +55,7 @@ end
 function lib.read(ctx, manager, engines, r, raw)
   local ready = filter(r.nodes, function(n) return n.state == "ready" and not n.ghost end)
   if count(ready) < 2 or not any(seen(r, "services") or {}, "overlay") then return nil end
-  local e, ingress = engines[manager], read_ingress(ctx, manager)
+  local e, ingress = engines[manager], read_settled_ingress(ctx, manager)
   if not ingress then return nil end
   local peers, is_outside = ingress.Peers or {}, is_outside_gossip(ingress, e) or nil
   local lacks_ingress = #peers == 0 and not is_outside and any(raw.services, library "swarm/subnets".uses_ingress) and

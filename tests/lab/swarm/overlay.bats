@@ -124,7 +124,7 @@ list_duplicates() {
 	"$lab" ssh node1 systemctl start docker
 	until_ 30 grep 'Failed creating ingress network' "$QUORATE_LAB/node1/log"
 	until_ 150 eval 'diagnoses swarm.overlay_split && split_has .what "^node1 lacks the ingress"'
-	same 0 count_peers
+	until_ 10 same 0 count_peers # each new attempt lists the engine itself for a moment
 	quorate_as lacking diagnose
 	names lacking 'Failed creating ingress network' swarm/restart 'nodes=["node1"]'
 	"$lab" ssh node1 ip link delete blocker
