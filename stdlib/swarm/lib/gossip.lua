@@ -26,7 +26,7 @@ end
 
 -- A new copy joins the gossip before it gets its sandbox, and vanishes if that fails (NewNetwork in
 -- https://github.com/moby/libnetwork/blob/master/controller.go). Docker Engine 20.10.24 tries again after each change of its
--- node's record. The peers of such an attempt would blame the other nodes.
+-- node's record. During an attempt, the engine lists only itself, so quorate would blame the other nodes.
 local function read_settled_ingress(ctx, name)
   local ingress = read_ingress(ctx, name)
   for _ = 1, max_creation_seconds do
