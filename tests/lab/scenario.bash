@@ -210,14 +210,6 @@ restart_if_asked() {
 
 find_engine_to_restart() { said "$1" | grep -m 1 -oP 'Restart the engine of \Knode\d(?=, and repeat this step)'; }
 
-# A restart of an engine can leave a VXLAN interface behind (https://github.com/moby/moby/issues/47728; seen on 28.5.2).
-# Follows the advice of `diagnose` for it, and fails without this advice.
-delete_stale_interface() {
-	local advice='Delete it on (node[0-9]),[^:]*: (ip link delete vx-[-a-z0-9]+)'
-	quorate_as stale diagnose
-	[[ $(said stale | tr -s ' \n' ' ') =~ $advice ]] && "$lab" ssh "${BASH_REMATCH[1]}" "ip -br link; ${BASH_REMATCH[2]}"
-}
-
 # ---- the state of the swarm, read from the engines
 
 docker_on() { timeout 25 "$lab" docker "$@"; }

@@ -95,6 +95,16 @@ traces() {
 	same "$id" swarm_of node4 .NodeID
 }
 
+@test "the start of an engine deletes a VXLAN interface that Docker has left, but not that of a test" {
+	"$lab" stop node4
+	"$lab" ssh node4 ip link add vx-left type vxlan id 7 dstport 4789
+	"$lab" ssh node4 ip link add vx-test group 1 type vxlan id 8 dstport 4789
+	"$lab" start node4
+	same vx-test "$lab" ssh node4 "ip -brief link | grep -Eo '^vx-(left|test)'"
+	"$lab" ssh node4 ip link delete vx-test
+	until_ 20 same "active false" raft_state node4
+}
+
 @test "a machine without power has no processes, and starts again as the same node" {
 	local id
 	id=$(swarm_of node4 .NodeID)

@@ -39,11 +39,13 @@ teardown() { lab_evidence; }
 
 @test "a backup reports a task that cannot start again, and the advice of diagnose brings it back" {
 	rest_depends
-	local id number start=$BATS_TEST_TMPDIR/start
+	local id number link start=$BATS_TEST_TMPDIR/start advice='Delete it on (node[0-9]),[^:]*: (ip link delete vx-[-a-z0-9]+)'
 	read -r id number < <(docker_on node1 network inspect back |
 		jq -r '.[] | "\(.Id[:5]) \(.Options["com.docker.network.driver.overlay.vxlanid_list"])"')
+	link=$(printf vx-%06x "$number")-$id
+	# The stop may have left this interface already. The lab keeps it only in group 1.
 	cat >"$start" <<-END
-		'$lab' ssh node3 'ip link add $(printf vx-%06x "$number")-$id type vxlan id $number dstport 4789'
+		'$lab' ssh node3 'ip link add $link type vxlan id $number dstport 4789; ip link set $link group 1'
 		exec '$lab' start node3
 	END
 	until_ 60 tasks_run api 3
@@ -52,7 +54,9 @@ teardown() { lab_evidence; }
 	exits backup 11
 	has_ids 'failed check' "$(last_run 'select(.type == "run.ended").checks[]?.id')" result-tasks-back
 	tar -tzf "$home/stale.tgz" swarm/docker-state.json
-	delete_stale_interface
+	quorate_as stale diagnose
+	[[ $(said stale | tr -s ' \n' ' ') =~ $advice ]]
+	"$lab" ssh "${BASH_REMATCH[1]}" "${BASH_REMATCH[2]}"
 	until_ 60 tasks_run api 3
 }
 

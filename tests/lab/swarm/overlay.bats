@@ -120,6 +120,7 @@ list_duplicates() {
 		--constraint node.role==worker lab/sleep
 	id=$(docker_on node1 network inspect -f '{{index .Options "com.docker.network.driver.overlay.vxlanid_list"}}' ingress)
 	"$lab" stop node1
+	"$lab" ssh node1 "ip -brief link | grep -o '^vx-[^ @]*' | xargs -rn 1 ip link delete" # a leftover of the stop can have the ID
 	until_ 30 "$lab" ssh node1 ip link add blocker type vxlan id "$id" dstport 4789
 	"$lab" ssh node1 systemctl start docker
 	until_ 30 grep 'Failed creating ingress network' "$QUORATE_LAB/node1/log"

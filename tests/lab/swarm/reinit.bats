@@ -25,8 +25,6 @@ start_anew() {
 	docker_on node1 swarm init --advertise-addr "$(address_of node1)"
 }
 
-back_up() { completes "$@" || { exits run 11 && delete_stale_interface && until_ 60 stack_works; }; }
-
 create_service() { docker_on node1 service create -d -q --no-resolve-image --stop-signal SIGKILL --name "$@"; }
 
 # Prints the settings of a service, without IDs and defaults.
@@ -41,7 +39,7 @@ settings_of() {
 	mkdir "$desk/backups"
 	echo 'backups: { folder: backups }' >>"$SITE"
 	backup=(swarm/backup --input "file=$desk/backups/night.tgz" --input outage=true --accept-risk swarm.held_quorum)
-	back_up "${backup[@]}"
+	completes "${backup[@]}"
 	docker_on node1 secret create later - <<<newer
 	create_service late --secret later --constraint node.hostname==node2 lab/sleep
 	until_ 60 same node2 containers late
@@ -131,7 +129,7 @@ settings_of() {
 
 @test "a restore stops if a worker whose tasks it has promised to save becomes silent" {
 	open_shop 2 --workers 1
-	back_up swarm/backup --input "file=$desk/night.tgz" --input outage=true --accept-risk swarm.held_quorum
+	completes swarm/backup --input "file=$desk/night.tgz" --input outage=true --accept-risk swarm.held_quorum
 	create_service late --constraint node.hostname==node2 lab/sleep
 	until_ 60 same node2 containers late
 	start_anew
@@ -151,7 +149,7 @@ settings_of() {
 
 @test "the operator can do without the saved tasks" {
 	open_shop 2 --workers 1
-	back_up swarm/backup --input "file=$desk/night.tgz" --input outage=true --accept-risk swarm.held_quorum
+	completes swarm/backup --input "file=$desk/night.tgz" --input outage=true --accept-risk swarm.held_quorum
 	create_service late --constraint node.hostname==node2 lab/sleep
 	until_ 60 same node2 containers late
 	start_anew
