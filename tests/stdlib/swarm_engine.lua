@@ -90,6 +90,33 @@ test("a stop command can report a missing unit and still succeed", function()
   has(act("stop_engine", systemctl, stoppable(), { exec = complains, machine = { pids = "77\n" } }).failed, "docker.socket not loaded")
 end)
 
+test("a stop succeeds although it cannot delete each stale interface, and names both results", function()
+  local exec = { sh = { ok = false, stdout = "vx-001001-0fw8e\n", message = "Operation not permitted" } }
+  local got = act("stop_engine", systemctl, stoppable(nil, { node2 = stopped }), { exec = exec, machine = ending() })
+  same(nil, got.failed)
+  has(got.logs[1], "vx-001001-0fw8e")
+  has(got.logs[2], "Operation not permitted")
+  has(got.logs[2], "quorate diagnose")
+end)
+
+test("the plan of a stop names the deletion of stale interfaces", function()
+  local got = mocks.act({ run = swarm.stop_engine.preview }, systemctl, stoppable())
+  has(table.concat(got.outputs.text, " "), "VXLAN")
+end)
+
+test("a restart deletes stale interfaces after its change, and only if the engine has stopped", function()
+  local function list_programs(answers, machine)
+    local function run(ctx, with)
+      return E.library("swarm/restart").around(ctx, with, function() return ctx.exec{ argv = { "change" } } end)
+    end
+    local with = { node = "node2", root = "/d", stop_command = { "stop" }, start_command = { "start" } }
+    local words = mocks.act({ run = run }, with, answers, { machine = machine }).words
+    return table.concat(E.map(words, function(line) return line:match("ip link delete") or line:match(": (%a+)") end), ", ")
+  end
+  same("stop, change, ip link delete, start", list_programs(stoppable(nil, { node2 = stopped }), ending()))
+  same("stop", list_programs(stoppable(), { pids = "77\n" }))
+end)
+
 test("an engine that runs again after the stop command is started properly, and the likely cause is reported", function()
   local machine = { pids = "77\n" }
   local got = act("stop_engine", { node = "node2", command = { "systemctl", "stop", "docker" } }, stoppable(), { machine = machine })

@@ -5,7 +5,7 @@
 
 local with_engine = library "docker/nodes".with_engine
 local address = library "common/address"
-local control, startup = library "swarm/engine_control", library "swarm/startup"
+local control, interfaces, startup = library "swarm/engine_control", library "swarm/interfaces", library "swarm/startup"
 
 -- The outputs of the action, from the state.
 local function known_of(s, node)
@@ -152,6 +152,7 @@ return action {
     control.renewing(ctx, timer, function()
       done = control.run(ctx, node, with.command)
       state, why = control.await_stopped(ctx, node, known.root, pids, 60, not done.ok)
+      if state == "stopped" then interfaces.delete_stale(ctx, node) end
     end)
     if state == "stopped" then
       -- The command can fail although the engine has stopped, for example if the machine has no docker.socket.

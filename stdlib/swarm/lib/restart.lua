@@ -2,6 +2,7 @@
 -- engine if quorate crashes in between.
 
 local control, startup, swarm_lib = library "swarm/engine_control", library "swarm/startup", library "swarm"
+local interfaces = library "swarm/interfaces"
 local lib = {}
 
 -- In seconds, for an engine that runs, and for one that has no process. Without a quorum, a manager answers after about 22 s
@@ -49,6 +50,7 @@ function lib.around(ctx, with, change)
     local stop = control.run(ctx, node, with.stop_command)
     local state, state_why = control.await_stopped(ctx, node, with.root, pids, 60, not stop.ok)
     local changed = state == "stopped" and change()
+    if state == "stopped" then interfaces.delete_stale(ctx, node) end
     if not changed then
       problem = "its engine has not stopped after " .. stop.command .. " (" .. tostring(stop.message or state_why) .. ")"
     elseif not changed.ok then

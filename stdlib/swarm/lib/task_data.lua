@@ -87,6 +87,7 @@ function lib.preview_stop(ctx, node)
   r[#r + 1] = library "swarm/standalone".describe_not_returning(ctx, node)
   local refusal, doubt = library "swarm/startup".preview_settings(ctx, node)
   r[#r + 1] = doubt
+  r[#r + 1] = "Deletes Docker's stale VXLAN interfaces, if there are any."
   return { text = text.preview(r), missing = refusal }
 end
 

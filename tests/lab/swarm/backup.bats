@@ -37,17 +37,40 @@ teardown() { lab_evidence; }
 	same "-rw------- -rw-------" eval "stat -c %A '$home'/swarm.tgz '$home'/swarm.tgz.json | xargs"
 }
 
-@test "a backup reports a task that cannot start again, and the advice of diagnose brings it back" {
-	rest_depends
-	local id number link start=$BATS_TEST_TMPDIR/start advice='Delete it on (node[0-9]),[^:]*: (ip link delete vx-[-a-z0-9]+)'
+# Sets `link` to the VXLAN interface of the network `back`, and `leak` to a command that creates it on node3, unless the stop has
+# done this. The kernel can need a moment to free the VXLAN ID. The lab keeps the interface only in group 1.
+prepare_leak() {
+	local id number
 	read -r id number < <(docker_on node1 network inspect back |
 		jq -r '.[] | "\(.Id[:5]) \(.Options["com.docker.network.driver.overlay.vxlanid_list"])"')
 	link=$(printf vx-%06x "$number")-$id
-	# The stop may have left this interface already. The lab keeps it only in group 1.
-	cat >"$start" <<-END
-		'$lab' ssh node3 'ip link add $link type vxlan id $number dstport 4789; ip link set $link group 1'
-		exec '$lab' start node3
-	END
+	leak="'$lab' ssh node3 'for _ in \$(seq 30); do
+		ip link add $link type vxlan id $number dstport 4789; ip link set $link group 1 && break; sleep 1; done'"
+}
+
+@test "a backup and a restart delete the VXLAN interface that the stop has left, and no other" {
+	rest_depends
+	local stop=$BATS_TEST_TMPDIR/stop
+	local leaking=(--input "stop_engine=sh,$stop,{node}" --input "start_engine=$lab,start,{node}")
+	prepare_leak
+	printf '%s\n' "'$lab' stop node3" "$leak" >"$stop"
+	"$lab" ssh node3 ip link add vx-office group 1 type vxlan id 7 dstport 4790
+	"$lab" ssh node3 ip link add vx-000008-inuse up group 1 type vxlan id 8 dstport 4790
+	until_ 60 tasks_run api 3
+	completes swarm/backup --input file=leak.tgz --input node=node3 "${leaking[@]}"
+	names run "$link"
+	until_ 60 tasks_run api 3
+	completes swarm/restart --input nodes=node3 "${leaking[@]}"
+	names run "$link"
+	until_ 60 tasks_run api 3
+	"$lab" ssh node3 'ip link delete vx-office && ip link delete vx-000008-inuse' # fails if one is gone
+}
+
+@test "a backup reports a task that cannot start again, and the advice of diagnose brings it back" {
+	rest_depends
+	local start=$BATS_TEST_TMPDIR/start advice='Delete it on (node[0-9]),[^:]*: (ip link delete vx-[-a-z0-9]+)'
+	prepare_leak
+	printf '%s\n' "$leak" "exec '$lab' start node3" >"$start"
 	until_ 60 tasks_run api 3
 	quorate_as backup run swarm/backup --yes --input file=stale.tgz --input node=node3 \
 		--input "stop_engine=$lab,stop,{node}" --input "start_engine=sh,$start,{node}"
