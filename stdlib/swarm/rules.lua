@@ -45,6 +45,9 @@ rules.last_copy = rule {
   end,
 }
 
+-- An engine that is stopped or has not loaded its state can be a manager, although no engine lists it.
+local function hides_role(e) return e ~= nil and (not e.answers or contains({ "locked", "pending", "error" }, e.local_state)) end
+
 -- An engine also refuses to demote the last manager (UpdateNode in https://github.com/moby/swarmkit/blob/master/manager/controlapi/node.go).
 rules.last_manager = rule {
   summary = "The last manager of a swarm stays a manager",
@@ -53,6 +56,7 @@ rules.last_manager = rule {
   never = function(state, before, by)
     if by == "event" or not before or not before.swarm or next(state.swarm.managers) ~= nil then return nil end
     if next(before.swarm.managers) == nil or is_dissolved(state, before) then return nil end
+    if all(before.swarm.managers, function(m) return hides_role(state.swarm.engines[m.name or ""]) end) then return nil end
     return "the swarm has no manager left"
   end,
 }

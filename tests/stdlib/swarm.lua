@@ -349,6 +349,10 @@ test("the last manager must stay a manager", function()
   local none = E.copy(s)
   none.managers = {}
   broken("last_manager", s, none, "no manager left")
+  none.engines.node1 = { answers = false, control = false, members = {} }
+  same(nil, swarm.last_manager.never({ swarm = none }, { swarm = s }, "step"), "a stopped engine can still be a manager")
+  none.engines.node1 = { answers = true, control = false, local_state = "locked", members = {} }
+  same(nil, swarm.last_manager.never({ swarm = none }, { swarm = s }, "step"), "and so can a locked engine")
   broken("last_manager", s, (act(s, "demote", { node_id = "id1" })), "no manager left")
   same(nil, (act(s, "leave", { node = "node1" })))
   same(nil, (act(s, "remove_node", { node_id = "id1" })))

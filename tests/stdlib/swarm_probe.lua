@@ -22,6 +22,17 @@ test("three managers with the same leader have a quorum, without a wait", functi
   assert(took < 1, took)
 end)
 
+test("the only manager stays listed after this process has stopped it, until its engine answers again", function()
+  local running = { node1 = manager(1, { 1 }, nodes({ 1 }, 1)) }
+  H.libs["swarm/stopped_manager"] = E.library "swarm/stopped_manager" -- quorate loads each library only once
+  E.library("swarm/stopped_manager").remember(probe(running, { "node1" }), "node1")
+  local s = probe({}, { "node1" })
+  same(false, s.managers.id1.answers)
+  same(false, swarm.has_quorum(s))
+  same(true, probe(running, { "node1" }).managers.id1.answers)
+  same(nil, next(probe({}, { "node1" }).managers))
+end)
+
 test("an engine with an unusable folder does not hide the other engines", function()
   for _, root in E.ipairs{ "C:\\ProgramData\\docker", "" } do
     local windows = manager(3, m3, nodes(m3, 1))

@@ -4,7 +4,7 @@
 -- quorate reads the unlock key from another manager. quorate sends the key only to the locked engine.
 
 local control, restart = library "swarm/engine_control", library "swarm/restart"
-local registration = library "swarm/registration"
+local registration, stopped_manager = library "swarm/registration", library "swarm/stopped_manager"
 
 return action {
   summary  = "Start the engine of a node with a command of the site, and unlock the engine if another manager returns the key",
@@ -25,6 +25,7 @@ return action {
   settle   = "2m",
 
   effect = function(state, with)
+    if not with.restored then stopped_manager.add_from_files(state.swarm, with.node) end
     if not control.started(state, with) then return false end
   end,
 

@@ -124,7 +124,7 @@ return action {
   end,
 
   run = function(ctx, with)
-    local node = with.node
+    local node, before = with.node, library "swarm/last_probe".get()
     local answer, swarm = lib.info(ctx, node, 30)
     if not answer.ok then return lib.fail(ctx, node, "GET /info", answer) end
     local cluster = swarm.Cluster or {}
@@ -160,6 +160,7 @@ return action {
       -- A runbook without a start_command may have been written for a release of quorate without this timer. The runbook's next steps can take a long time
       -- without renewing the timer, so the timer waits for an hour.
       if timer then control.renew(ctx, timer, with.start_command and control.lease_after_stop or 3600) end
+      library "swarm/stopped_manager".remember(before, node)
       return known
     end
     local text = node .. ": " .. (done.ok and "60 s after " .. done.command .. ", quorate could not confirm that its engine has stopped (" .. tostring(why) ..

@@ -280,6 +280,7 @@ local function run(ctx)
     s.managers = read_managers(names, engines)
     s.cluster.autolock = read_autolock(s) -- without a quorum, the API does not report autolock (seen on Docker Engine 20.10.24)
   end
+  library "swarm/stopped_manager".fill_in(s)
   lib.recount(s, found.why or main and votes(main))
   s.leader, s.quorum.held, s.quorum.watched, s.quorum.wiped = leader, found.held, found.watched, found.wiped
   library "swarm/wiped".mark(s)

@@ -1,0 +1,82 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2154,SC2034
+# A swarm of one machine. While its engine is stopped, no other engine lists the manager or holds the lock.
+# The file runs on Docker Engine 26.1.5, because 20.10.24 and 28.5.2 start although a record of the log is torn.
+
+bats_require_minimum_version 1.5.0
+load ../scenario
+load ../crash
+load log
+
+setup_file() {
+	lab_claim "$QUORATE"
+	[[ -z $WHY_NOT ]] || return 0
+	lab_up 1 --ssh
+	"$lab" service web 2
+	docker_on node1 secret create kept "$BATS_TEST_FILENAME"
+}
+teardown_file() { lab_close; }
+setup() {
+	lab_need
+	rest_depends
+	data=$QUORATE_LAB/node1/data
+	backup=(swarm/backup --input outage=true --accept-risk swarm.held_quorum)
+}
+teardown() { lab_evidence; }
+
+is_healthy() {
+	until_ 60 tasks_run web 2
+	same kept docker_on node1 secret ls --format '{{.Name}}'
+}
+
+# bats test_tags=medium
+@test "a backup follows its plan, and the tasks run again" {
+	completes "${backup[@]}" --input file=swarm.tgz
+	names_not run state.swarm.
+	tar -tzf "$BATS_FILE_TMPDIR/home/swarm.tgz" swarm/docker-state.json
+	is_healthy
+}
+
+@test "a backup that was killed while the engine is stopped can be resumed" {
+	quorate_start killed run "${backup[@]}" --input file=resumed.tgz --yes
+	once killed 120 says killed 'start +archive'
+	slay killed all
+	quorate_as resumed resume last --yes
+	exits resumed 0
+	names_not resumed state.swarm.
+	tar -tzf "$BATS_FILE_TMPDIR/home/resumed.tgz" swarm/docker-state.json
+	is_healthy
+}
+
+@test "repair-log cuts off a torn record" {
+	power_cut
+	tear_log
+	completes swarm/repair-log
+	is_healthy
+}
+
+@test "restore brings the swarm back to an empty machine" {
+	"$lab" kill node1
+	replace node1
+	completes swarm/restore --input file=swarm.tgz
+	is_healthy
+}
+
+@test "restore replaces a new swarm without services" {
+	docker_on node1 swarm leave --force
+	docker_on node1 swarm init --advertise-addr "10.99.$QUORATE_LAB_NET.1"
+	completes swarm/restore --input file=resumed.tgz
+	is_healthy
+}
+
+@test "a backup with autolock waits until a person has unlocked the manager" {
+	docker_on node1 swarm update --autolock=true
+	docker_on node1 swarm unlock-key -q >"$QUORATE_LAB/unlock-key"
+	until_ 30 grep -q ENCRYPTED "$data/swarm/certificates/swarm-node.key"
+	quorate_start locked run "${backup[@]}" --input file=locked.tgz --yes
+	once locked 120 says locked ' back +.*docker swarm unlock'
+	docker_on node1 swarm unlock <"$QUORATE_LAB/unlock-key"
+	quorate_end locked
+	exits locked 0
+	is_healthy
+}
