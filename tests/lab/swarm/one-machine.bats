@@ -69,11 +69,15 @@ is_healthy() {
 	is_healthy
 }
 
-@test "a backup with autolock waits until a person has unlocked the manager" {
+@test "a backup with autolock needs further accepted risks, and waits until a person has unlocked the manager" {
 	docker_on node1 swarm update --autolock=true
 	docker_on node1 swarm unlock-key -q >"$QUORATE_LAB/unlock-key"
 	until_ 30 grep -q ENCRYPTED "$data/swarm/certificates/swarm-node.key"
-	quorate_start locked run "${backup[@]}" --input file=locked.tgz --yes
+	quorate_as refused run "${backup[@]}" --input file=locked.tgz --yes
+	exits refused 4
+	names refused swarm.quorum_at_end
+	quorate_start locked run "${backup[@]}" --input file=locked.tgz --yes \
+		--accept-risk swarm.quorum_at_end --accept-risk swarm.services_at_count
 	once locked 120 says locked ' back +.*docker swarm unlock'
 	docker_on node1 swarm unlock <"$QUORATE_LAB/unlock-key"
 	quorate_end locked
