@@ -143,6 +143,9 @@ int check_runnable(struct app *c, const struct plan *p, const char *word) {
         buf_add_lines(&b, why, strlen(why), 2);
         buf_addc(&b, '\n');
         add_refusal_fixes(c, p, &b);
+        const bool is_typed = !c->round && !c->drill; /* typed_as repeats only the inputs of the command line */
+        if (is_typed && !p->refused && p->explored && !p->explored->safe && !explored_objection(p->explored))
+            buf_printf(&b, "  To see the plan and its risks: %s\n", typed_as(c, "plan", word, NULL));
         out_buf(stderr, &b);
         buf_done(&b);
         return EXIT_REFUSED;
