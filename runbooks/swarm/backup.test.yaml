@@ -129,6 +129,60 @@ cases:
     accept: [swarm.held_quorum]
     expect: { order: ["stop", archive, start, back], state: [ state.swarm.quorum.held ] }
 
+  - name: with autolock, the refusal of the outage asks for the unlock key
+    world: worlds/one-manager.yaml
+    set: { swarm.cluster.autolock: "on" }
+    expect: { verdict: refused, message: key_file=FILE }
+
+  - name: the only manager of an autolocked swarm is unlocked with the key from a file
+    world: worlds/one-manager.yaml
+    set: { swarm.cluster.autolock: "on" }
+    inputs: { file: /backups/swarm.tgz, outage: true, key_file: /keys/unlock }
+    accept: [swarm.held_quorum]
+    expect: { order: ["stop", archive, start, unlock, back], state: [ state.swarm.quorum.held ] }
+
+  - name: the only manager is also unlocked if the archive fails
+    world: worlds/one-manager.yaml
+    set: { swarm.cluster.autolock: "on" }
+    inputs: { file: /backups/swarm.tgz, outage: true, key_file: /keys/unlock }
+    accept: [swarm.held_quorum]
+    fail: { archive: failed }
+    expect: { exit: 1, order: [archive, unlock], state: [ state.swarm.quorum.held ] }
+
+  - name: without the key, the only manager of an autolocked swarm is not stopped
+    world: worlds/one-manager.yaml
+    set: { swarm.cluster.autolock: "on" }
+    inputs: { file: /backups/swarm.tgz, outage: true }
+    accept: [swarm.held_quorum]
+    expect: { verdict: refused, rule: swarm.quorum_at_end }
+
+  - name: with further accepted risks, the only manager waits for a person with the key
+    world: worlds/one-manager.yaml
+    set: { swarm.cluster.autolock: "on" }
+    inputs: { file: /backups/swarm.tgz, outage: true }
+    accept: [swarm.held_quorum, swarm.quorum_at_end, swarm.services_at_count]
+    expect: { exit: 1, order: [archive, start, back], never: [unlock], message: "'back'" }
+
+  - name: if the unlock fails, the run fails
+    world: worlds/one-manager.yaml
+    set: { swarm.cluster.autolock: "on" }
+    inputs: { file: /backups/swarm.tgz, outage: true, key_file: /keys/unlock }
+    accept: [swarm.held_quorum]
+    fail: { unlock: failed }
+    expect: { exit: 1, order: [archive, start, unlock], never: [kept] }
+
+  - name: the key is also used if quorate has not read the setting of autolock
+    world: worlds/one-manager.yaml
+    set: { swarm.cluster.autolock: unknown, swarm.engines.node1.key_locked: true }
+    inputs: { file: /backups/swarm.tgz, outage: true, key_file: /keys/unlock }
+    accept: [swarm.held_quorum]
+    expect: { order: [start, unlock], state: [ state.swarm.quorum.held ] }
+
+  - name: the key file is not used if another manager returns the key
+    set: { swarm.cluster.autolock: "on" }
+    inputs: { file: /backups/swarm.tgz, key_file: /keys/unlock }
+    expect: { order: ["stop", start, back], never: [unlock] }
+
   - name: an empty swarm does not overwrite the backup of the one that it has replaced
     set:
       swarm.nodes.dddd4node4ddddddddddddddd: null

@@ -6,9 +6,11 @@ description: |
   Stop the engine of a manager that is not the leader, and pack its swarm folder into a file on this
   machine. Then start the engine, and wait until the manager is reachable again. The other managers
   keep the quorum. Stopping the only manager of a swarm causes an outage, and needs --input
-  outage=true --accept-risk swarm.held_quorum. If quorate dies or loses the connection, a timer
-  starts the engine within two minutes. The timer runs on the same machine as the command
-  start_engine. After status 11, the backup is complete, but the swarm or a service needs a repair.
+  outage=true --accept-risk swarm.held_quorum. With autolock, also add --input key_file=FILE. If
+  quorate dies or loses the connection, a timer starts the engine within two minutes. The timer runs
+  on the same machine as the command start_engine. It has no unlock key, so an autolocked manager
+  then stays locked until you resume the run. After status 11, the backup is complete, but the swarm
+  or a service needs a repair.
   A restore needs a machine with the same engine version, at any address. The file contains keys and
   is not encrypted, so encrypt the file before you store it. The file does not contain the unlock
   key of an autolocked swarm. Without this key, you cannot use the backup.
@@ -31,6 +33,10 @@ inputs:
     description: >-
       Stop the engine even if this is the only manager. You also need
       --accept-risk swarm.held_quorum
+  key_file:
+    type: path
+    description: >-
+      A file with the unlock key (SWMKEY-1-…). Only used for the only manager of an autolocked swarm
   stop_engine:
     type: list
     items: string
@@ -54,6 +60,10 @@ inputs:
 
 state:
   swarm: { probe: swarm.cluster }
+
+vars:
+  # Otherwise another manager returns the unlock key.
+  key_file: ${{ swarm.restart_needs_key(state.swarm, { inputs.node }) and inputs.key_file or nil }}
 
 preconditions:
   - id: one-swarm
@@ -98,11 +108,15 @@ preconditions:
     message: >-
       ${{ inputs.node }} is the only manager. While its engine is stopped, the swarm cannot schedule
       tasks or accept changes.
-    fix:
-      advice: To accept this outage
-      runbook: swarm/backup
-      inputs: { outage: true }
-      accept: [swarm.held_quorum]
+    fix: ${{ swarm.accept_outage(state.swarm, "swarm/backup", inputs) }}
+  - id: key-available
+    severity: warning
+    check: >-
+      state.swarm.quorum.voters > 1 or seen(state.swarm.cluster, "autolock") ~= "on"
+      or inputs.key_file ~= nil
+    message: >-
+      The only manager stays locked after its start, until you unlock it. To let quorate do this,
+      write the key into a file (docker swarm unlock-key -q), and add --input key_file=FILE.
 
 steps:
   - id: room
@@ -123,6 +137,7 @@ steps:
       command: ${{ inputs.stop_engine }}
       start_command: ${{ inputs.start_engine }}
       only_manager: ${{ inputs.outage }}
+      key_file: ${{ vars.key_file }}
 
   - id: archive
     title: Pack the swarm folder of ${{ inputs.node }} into ${{ inputs.file }}
@@ -148,6 +163,13 @@ steps:
       retry_stop_command: ${{ inputs.stop_engine }}
       root: ${{ steps.stop.outputs.root }}
       locked: ${{ steps.stop.outputs.autolock }}
+      unlock: ${{ vars.key_file == nil }}
+
+  - id: unlock
+    title: Unlock ${{ inputs.node }}
+    if: vars.key_file ~= nil and not steps.stop.skipped
+    uses: swarm.unlock
+    with: { node: "${{ inputs.node }}", key_file: "${{ vars.key_file }}" }
 
   - id: back
     title: Wait until ${{ inputs.node }} is a reachable manager again

@@ -3,6 +3,7 @@
 
 local control, restart, startup = library "swarm/engine_control", library "swarm/restart", library "swarm/startup"
 local docker, registration, task_data = library "docker", library "swarm/registration", library "swarm/task_data"
+local node_key = library "swarm/node_key"
 
 local patience = 90 -- seconds until the leader knows that the old tasks have ended
 
@@ -23,26 +24,6 @@ local function await_report(ctx, node, node_id, old_tasks)
     return running and not any(running, function(id) return contains(old_tasks, id) end)
   end)
   if not has_reported then ctx.log(node .. ": the leader has not confirmed that its old tasks have ended") end
-end
-
--- Without the right key, the restart would lock the swarm for good. Only a manager that works can compare it.
--- → the key, or nil and the reason. Without `key_file`, the function returns neither.
-local function read_key(ctx, with, e)
-  if not with.key_file then return nil, nil end
-  local key, bytes_or_why = library "swarm/node_key".read_unlock_key(ctx, with.key_file)
-  if not key then return nil, bytes_or_why end
-  if not e.control then return key, nil end
-  local got = ctx.docker(with.node):get("/swarm/unlockkey", { timeout = 20 })
-  if not got.ok then return nil, with.node .. ": " .. lib.request_text("GET /swarm/unlockkey", got) end
-  local digits = string.match(got.body.UnlockKey or "", "^SWMKEY%-1%-(.+)")
-  if not digits or base64.decode(digits) == bytes_or_why then return key, nil end
-  return nil, with.key_file .. " does not have the unlock key of this swarm. To print the key: docker swarm unlock-key -q"
-end
-
-local function unlock(ctx, node, key)
-  if not key then return control.unlock(ctx, node) end
-  local done = ctx.docker(node):post("/swarm/unlock", { UnlockKey = key }, { timeout = 120 })
-  if not done.ok then ctx.log(node .. ": quorate could not unlock it (" .. lib.answer_text(done) .. ")") end
 end
 
 return action {
@@ -81,7 +62,7 @@ return action {
   programs = function(_, with) return control.programs(with.node, with.stop_command, with.start_command) end,
 
   preview = function(ctx, with)
-    local _, key_problem = read_key(ctx, with, library "swarm/last_probe".engine(with.node) or {})
+    local _, key_problem = node_key.read_checked_key(ctx, with, (library "swarm/last_probe".engine(with.node) or {}).control)
     local r = task_data.preview_stop(ctx, with.node)
     r.missing = key_problem or r.missing
     return r
@@ -98,7 +79,7 @@ return action {
     if not facts.node_id and not is_outside then
       return refuse("Its swarm folder lacks a readable certificate, so a start could empty it")
     end
-    local key, key_problem = read_key(ctx, with, e)
+    local key, key_problem = node_key.read_checked_key(ctx, with, e.control)
     if key_problem then return refuse(key_problem) end
     local processes, process_problem = control.processes(ctx, node, facts.root)
     if not processes then return refuse("It could not find the process of the engine: " .. process_problem) end
@@ -115,7 +96,7 @@ return action {
                                             start_command = with.start_command }, function() return { ok = true } end)
       if problem then return ctx.fail(node .. ": " .. problem .. ". Its log: journalctl -u docker") end
     end
-    if select(2, lib.info(ctx, node, 30)).LocalNodeState == "locked" then unlock(ctx, node, key) end
+    if select(2, lib.info(ctx, node, 30)).LocalNodeState == "locked" then control.unlock(ctx, node, key) end
     if must_restart then registration.repeat_if_lost(ctx, node, with.stop_command, with.start_command) end
     if next(before.tasks or {}) then await_report(ctx, node, facts.node_id, before.tasks) end
     return {}

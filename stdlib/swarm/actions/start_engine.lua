@@ -17,6 +17,7 @@ return action {
                                       description = "allows one restart, if the leader still lists the node as down" },
                root = { type = "string", description = "DockerRootDir of the engine, if known" },
                locked = { type = "boolean", default = false, description = "the swarm is autolocked" },
+               unlock = { type = "boolean", default = true, description = "false if a later step unlocks the only manager" },
                old_address = { type = "address", description = "the address in the backup, if the node has another one" },
                restored = { type = "boolean", default = false, description = "the swarm folder comes from a backup, so the swarm has no leader yet" } },
   changes  = { "swarm" },
@@ -69,7 +70,7 @@ return action {
     end
     if timer then control.remove_timer(ctx, timer) end
     -- A restored manager has no quorum, so an unlock by hand would hang, and block the forced cluster.
-    if e.local_state == "locked" and not with.restored then control.unlock(ctx, node) end
+    if e.local_state == "locked" and with.unlock ~= false and not with.restored then control.unlock(ctx, node) end
     if may_retry then registration.repeat_if_lost(ctx, node, with.retry_stop_command, with.command) end
     return {}
   end,

@@ -6,6 +6,7 @@
 local with_engine = library "docker/nodes".with_engine
 local address = library "common/address"
 local control, interfaces, startup = library "swarm/engine_control", library "swarm/interfaces", library "swarm/startup"
+local node_key = library "swarm/node_key"
 
 -- The outputs of the action, from the state.
 local function known_of(s, node)
@@ -72,6 +73,7 @@ return action {
                            description = "command that stops the engine on the node. If it contains {node}, it runs on this machine, and {node} stands for the node's name" },
                start_command = { type = "list", items = "string",
                                  description = "command that starts the engine again. A timer runs this command if quorate does not renew the timer within 90 s. Without this input, the timer waits for an hour, and then runs the stop command with 'start' instead of 'stop'" },
+               key_file = { type = "path", exists = true, description = "stop the engine only if this file has the unlock key" },
                only_manager = { type = "boolean", default = true, description = "allow stopping the only manager of a swarm, although this causes an outage" } },
   outputs  = { root = { type = "string", description = "DockerRootDir of the engine" }, engine = { type = "string", description = "version of the engine" },
                address = { type = "string", description = "address of the node in the swarm" }, cluster_id = { type = "string", description = "ID of the swarm" },
@@ -94,7 +96,10 @@ return action {
     if e.answers then
       if not bears(s, with) then return false end
       local is_empty, machine = e.swarm_dir == "empty", e.machine and copy(e.machine)
+      local desired = e.control and s.quorum.voters == 1 and map(seen(s, "services") or {}, "desired")
       lib.vanish(state, with.node)
+      -- No leader is left to lower the count of a global service.
+      for name, n in pairs(desired or {}) do s.services[name].desired = n end
       s.engines[with.node].swarm_dir, s.engines[with.node].machine = is_empty and "empty" or nil, machine
       s.engines[with.node].why, s.engines[with.node].closed = "predicted: connection refused", true
     end
@@ -110,14 +115,17 @@ return action {
 
   put_back = function(ctx, with)
     local start = with.start_command or control.start_command(with.command)
-    if start then control.fire_timer(ctx, with.node, start) end
+    local key, key_problem = node_key.read_checked_key(ctx, with, false)
+    if key_problem then ctx.log(key_problem) end
+    if start then control.fire_timer(ctx, with.node, start, key) end
   end,
 
   programs = function(_, with) return control.programs(with.node, with.command, with.start_command) end,
 
   preview = function(ctx, with)
-    local edit = ((library "swarm/last_probe".engine(with.node) or {}).leftovers or {}).log
-    local r = library "swarm/task_data".preview_stop(ctx, with.node)
+    local e = library "swarm/last_probe".engine(with.node) or {}
+    local edit, r = (e.leftovers or {}).log, library "swarm/task_data".preview_stop(ctx, with.node)
+    r.missing = select(2, node_key.read_checked_key(ctx, with, e.control)) or r.missing
     r.missing = edit == "unread" and "The engine of " .. with.node .. " would start with a Raft log that an " ..
       "interrupted run has edited. First run: " .. suggest{ runbook = "swarm/remove-leftovers" } or r.missing
     return r
@@ -137,7 +145,8 @@ return action {
     local pids, why = control.processes(ctx, node, known.root)
     if not pids then return refuse("quorate could not find its folder " .. known.root .. " and its process through a shell (" .. why .. ")") end
     if #pids == 0 then return refuse("no engine has files open in " .. known.root .. ", so quorate would not be able to detect the end of its process") end
-    local refusal = startup.check_settings(ctx, node, known.root)
+    local _, key_problem = node_key.read_checked_key(ctx, with, swarm.ControlAvailable)
+    local refusal = key_problem or startup.check_settings(ctx, node, known.root)
     if refusal then return ctx.fail(node .. ": quorate did not stop its engine. " .. refusal) end
     local danger = risk(ctx, swarm, with.only_manager)
     if danger then return refuse("the swarm could lose its quorum (" .. danger .. ")") end

@@ -34,6 +34,19 @@ functions.other_backup_node = func {
   end,
 }
 
+functions.accept_outage = func {
+  summary = "accept_outage(swarm, runbook, inputs) → a fix that lets this backup runbook stop the only manager",
+  call = function(s, runbook, given)
+    local fix = { advice = "To accept this outage", runbook = runbook, accept = list{ "swarm.held_quorum" },
+                  inputs = { file = given.file, folder = given.folder, key_file = given.key_file, outage = true } }
+    if seen(s.cluster, "autolock") == "on" and not given.key_file then
+      fix.advice = fix.advice .. ", write the unlock key into a file (docker swarm unlock-key -q), and name that file"
+      fix.inputs.key_file = "FILE"
+    end
+    return fix
+  end,
+}
+
 functions.is_same_engine = func {
   summary = "is_same_engine(a, b) → whether two versions differ at most in their build, as 20.10.24 and 20.10.24+dfsg1",
   call = function(a, b) return b ~= nil and string.match(a, "^[^+]*") == string.match(b, "^[^+]*") end,

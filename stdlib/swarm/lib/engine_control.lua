@@ -259,7 +259,7 @@ function lib.started(state, with)
   e.members = map(s.managers, function(o) return o.addr end)
   m.answers, m.reachability, m.members = true, "unknown", keys(s.managers)
   if with.locked and not others_decide then
-    e.local_state, e.control, e.node_id, m.answers = "locked", false, nil, false
+    e.local_state, e.control, e.node_id, m.answers, m.members = "locked", false, nil, false, list{}
     e.key_locked, s.cluster.autolock = true, "on"
     return true
   end
@@ -363,25 +363,33 @@ end
 
 -- ---- starting an engine ------------------------------------------------------------------------------------------
 
--- Unlocks an engine with the key from another manager. If that is not possible, the log names the command for the operator.
-function lib.unlock(ctx, node)
-  local via, other = swarm.spokesman(ctx, node, true)
-  local key = via and other:get("/swarm/unlockkey", { timeout = 20 })
-  local advice = "Run `docker swarm unlock` on " .. node
-  if not key or not key.ok then
-    return ctx.log(node .. ": its swarm is autolocked, and no other manager returned the key. " .. advice)
+-- Unlocks an engine with `key`, or else with the key from another manager. If that is not possible, the log names the command for
+-- the operator.
+function lib.unlock(ctx, node, key)
+  local advice, source, timeout = "Run `docker swarm unlock` on " .. node, "the file", 120
+  if not key then
+    local via, other = swarm.spokesman(ctx, node, true)
+    local got = via and other:get("/swarm/unlockkey", { timeout = 20 })
+    if not got or not got.ok then
+      return ctx.log(node .. ": its swarm is autolocked, and no other manager returned the key. " .. advice)
+    end
+    key, source, timeout = got.body.UnlockKey, via, 60
   end
-  local done = ctx.docker(node):post("/swarm/unlock", { UnlockKey = key.body.UnlockKey }, { timeout = 60 })
+  local done = ctx.docker(node):post("/swarm/unlock", { UnlockKey = key }, { timeout = timeout })
   if done.ok then return end
-  ctx.log(node .. ": quorate could not unlock it with the key from " .. via .. " (" .. swarm.answer_text(done) .. "). " .. advice)
+  ctx.log(node .. ": quorate could not unlock it with the key from " .. source .. " (" .. swarm.answer_text(done) .. "). " ..
+    advice)
 end
 
 -- Lets the timer start the engine now, if the timer still runs. The timer stays in the state `fired`, so the steps of a resumed
--- run notice that the engine was started.
-function lib.fire_timer(ctx, node, start)
+-- run notice that the engine was started. `key`: see lib.unlock.
+function lib.fire_timer(ctx, node, start, key)
   local timer, state, why = lib.find_timer(ctx, node, start)
   if not state then return ctx.fail(node .. ": quorate could not reach the timer that starts its engine: " .. why) end
-  if not timer then return end
+  if not timer then -- swarm.start_engine has ended, but the step that unlocks the engine may not have begun
+    if key and select(2, swarm.info(ctx, node, 30)).LocalNodeState == "locked" then lib.unlock(ctx, node, key) end
+    return
+  end
   ctx.log(node .. ": starting its engine again")
   if state == "dead" then lib.run(ctx, node, start) else lib.renew(ctx, timer, 0) end
   local own = swarm.poll(ctx, 120, 1, function()
@@ -389,7 +397,7 @@ function lib.fire_timer(ctx, node, start)
     return answer.ok and its
   end)
   if not own then return ctx.fail(node .. ": its engine does not answer after 120 s. Start it: " .. table.concat(start, " ")) end
-  if own.LocalNodeState == "locked" then lib.unlock(ctx, node) end
+  if own.LocalNodeState == "locked" then lib.unlock(ctx, node, key) end
   ctx.log(node .. ": its engine runs again")
 end
 

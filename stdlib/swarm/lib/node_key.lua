@@ -48,6 +48,20 @@ function lib.read_unlock_key(ctx, file)
   return secret, base64.decode(digits)
 end
 
+-- Without the right key, a stop would lock the swarm for good. Only a manager that works can compare it. `with`: node, key_file.
+-- → the key, or nil and the reason. Without `key_file`, the function returns neither.
+function lib.read_checked_key(ctx, with, is_manager)
+  if not with.key_file then return nil, nil end
+  local key, bytes_or_why = lib.read_unlock_key(ctx, with.key_file)
+  if not key then return nil, bytes_or_why end
+  if not is_manager then return key, nil end
+  local got = ctx.docker(with.node):get("/swarm/unlockkey", { timeout = 20 })
+  if not got.ok then return nil, with.node .. ": " .. library "swarm".request_text("GET /swarm/unlockkey", got) end
+  local digits = string.match(got.body.UnlockKey or "", "^SWMKEY%-1%-(.+)")
+  if not digits or base64.decode(digits) == bytes_or_why then return key, nil end
+  return nil, with.key_file .. " does not have the unlock key of this swarm. To print the key: docker swarm unlock-key -q"
+end
+
 -- → { der, box, nonce }, or nil and why quorate does not know the format
 local function parse(text)
   local kind, body = string.match(text, "^%-%-%-%-%-BEGIN ([%u ]+)%-%-%-%-%-\n(.-)%-%-%-%-%-END ")

@@ -69,18 +69,62 @@ is_healthy() {
 	is_healthy
 }
 
-@test "a backup with autolock needs further accepted risks, and waits until a person has unlocked the manager" {
+@test "without the key, a backup with autolock needs further accepted risks, and waits until a person has unlocked the manager" {
 	docker_on node1 swarm update --autolock=true
 	docker_on node1 swarm unlock-key -q >"$QUORATE_LAB/unlock-key"
 	until_ 30 grep -q ENCRYPTED "$data/swarm/certificates/swarm-node.key"
 	quorate_as refused run "${backup[@]}" --input file=locked.tgz --yes
 	exits refused 4
-	names refused swarm.quorum_at_end
+	names refused swarm.quorum_at_end 'quorate plan swarm/backup'
 	quorate_start locked run "${backup[@]}" --input file=locked.tgz --yes \
 		--accept-risk swarm.quorum_at_end --accept-risk swarm.services_at_count
 	once locked 120 says locked ' back +.*docker swarm unlock'
 	docker_on node1 swarm unlock <"$QUORATE_LAB/unlock-key"
 	quorate_end locked
 	exits locked 0
+	is_healthy
+}
+
+@test "a wrong unlock key stops no engine" {
+	local task
+	task=$(docker_on node1 ps -q)
+	printf 'SWMKEY-1-%043d\n' 0 >"$QUORATE_LAB/wrong-key"
+	quorate_as refused run "${backup[@]}" --input file=wrong.tgz --input "key_file=$QUORATE_LAB/wrong-key" --yes
+	exits refused 4
+	names refused wrong-key
+	same "$task" docker_on node1 ps -q
+}
+
+@test "with the key, a backup unlocks the manager, and the journal does not have the key" {
+	completes "${backup[@]}" --input file=unlocked.tgz --input "key_file=$QUORATE_LAB/unlock-key"
+	names_not run state.swarm. 'docker swarm unlock`' SWMKEY
+	tar -tzf "$BATS_FILE_TMPDIR/home/unlocked.tgz" swarm/docker-state.json
+	is_healthy
+	run -1 grep -raF -f "$QUORATE_LAB/unlock-key" "$QUORATE_LAB"/journal.db*
+}
+
+@test "with the key, a backup that is interrupted before or during the start unlocks the manager" {
+	local step
+	for step in archive start; do
+		quorate_start "$step" run "${backup[@]}" --input file=stopped.tgz --input "key_file=$QUORATE_LAB/unlock-key" --yes
+		once "$step" 120 says "$step" "start +$step"
+		sleep 0.5 # a step that has changed nothing would count as not begun
+		kill -INT "$(pgrep -P "$(<"$BATS_FILE_TMPDIR/$step.pid")")"
+		quorate_end "$step"
+		exits "$step" 130
+		is_healthy
+		quorate_as resumed resume last --yes
+		exits resumed 0
+	done
+}
+
+@test "with the key, a resume unlocks the manager that has started after a kill" {
+	quorate_start killed run "${backup[@]}" --input file=late.tgz --input "key_file=$QUORATE_LAB/unlock-key" --yes
+	once killed 120 says killed 'ok +archive'
+	slay killed all
+	until_ 120 same locked swarm_of node1 .LocalNodeState
+	quorate_as resumed resume last --yes
+	exits resumed 0
+	tar -tzf "$BATS_FILE_TMPDIR/home/late.tgz" swarm/docker-state.json
 	is_healthy
 }
