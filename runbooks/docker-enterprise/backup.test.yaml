@@ -41,6 +41,10 @@ cases:
     set: { dtr.quorum.held: false }
     expect: { verdict: refused, message: quorate run docker-enterprise/recover }
 
+  - name: with one manager and no accepted outage, DTR is backed up, and no engine is stopped
+    set: { swarm.quorum.voters: 1 }
+    expect: { exit: 4, order: [dtr.backup], never: [swarm.stop] }
+
   - name: if the backup of DTR fails, this is reported, and the run stops
     fail: { dtr.backup: failed }
     expect: { exit: 1, never: [ucp.backup, swarm.stop] }

@@ -23,6 +23,13 @@ inputs:
   dtr_image:
     type: image
     description: The image of DTR's tool. The default is the image of the installed version
+  outage:
+    type: boolean
+    default: false
+    description: >-
+      Stop UCP and the engine even on the only manager. You also need
+      --accept-risk swarm.held_quorum
+  key_file: { type: path, description: "A file with the unlock key, as in swarm/backup" }
   stop_engine:
     type: list
     items: string
@@ -73,6 +80,14 @@ preconditions:
     fix:
       advice: Recover DTR first
       runbook: docker-enterprise/recover
+  # This is only a warning, because the layers before the refused one still get their backups.
+  - id: outage-accepted
+    severity: warning
+    check: state.swarm.quorum.voters > 1 or inputs.outage
+    message: >-
+      The swarm has only one manager, so the backup of all layers needs an outage of UCP and of the
+      swarm.
+    fix: ${{ swarm.accept_outage(state.swarm, "docker-enterprise/backup", inputs) }}
 
 steps:
   - id: dtr
@@ -85,13 +100,18 @@ steps:
     title: Back up UCP
     if: state.ucp.installed
     uses: runbook:ucp/backup
-    with: { file: "${{ inputs.folder }}/ucp.tar", image: "${{ inputs.ucp_image }}" }
+    with:
+      file: ${{ inputs.folder }}/ucp.tar
+      image: ${{ inputs.ucp_image }}
+      allow_outage: ${{ inputs.outage }}
 
   - id: swarm
     title: Back up the swarm
     uses: runbook:swarm/backup
     with:
       file: ${{ inputs.folder }}/swarm.tar.gz
+      outage: ${{ inputs.outage }}
+      key_file: ${{ inputs.key_file }}
       stop_engine: ${{ inputs.stop_engine }}
       start_engine: ${{ inputs.start_engine }}
 

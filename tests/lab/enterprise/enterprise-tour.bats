@@ -39,6 +39,19 @@ stop_database() { docker_on "$1" stop "$(docker_on "$1" ps -qf name=dtr-rethinkd
 	tar -tf "$home/dtr.tar" | grep rethink/properties/
 }
 
+@test "the backup of all layers works with one manager, after its outage was accepted" {
+	mkdir "$home/all"
+	quorate_as plan plan docker-enterprise/backup --input folder=all
+	names plan 'docker-enterprise/backup --input folder=all --input outage=true'
+	completes docker-enterprise/backup --input folder=all --input outage=true --accept-risk swarm.held_quorum
+	names_not run state.swarm.
+	tar -tzf "$home/all/swarm.tar.gz" swarm/docker-state.json
+	tar -tf "$home/all/ucp.tar" | grep ucp-kv
+	tar -tf "$home/all/dtr.tar" | grep rethink/properties/
+	until_ 60 same 200 ping_of node1
+	until_ 60 has_replicas 3
+}
+
 @test "repair-replicas replaces a damaged replica" {
 	"$lab" corrupt node4
 	until_ 60 has_replicas 2
