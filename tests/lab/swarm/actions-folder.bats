@@ -195,6 +195,23 @@ tear_log() {
 	until_ 30 same kept docker_on node1 secret ls --format '{{.Name}}'
 }
 
+@test "swarm.stop_engine checks the unlock key, and swarm.start_engine can leave the unlock to a later step" {
+	local risks=(--accept-risk swarm.held_quorum --accept-risk swarm.quorum_at_end)
+	rest_depends
+	act 4 swarm.stop_engine node=node1 "key_file=$work/wrong-key" "${risks[@]}"
+	names act "$work/wrong-key"
+	cat >"$work/restart.yaml" <<-END
+		steps:
+		  - { uses: swarm.stop_engine, with: { node: node1, key_file: "$work/unlock-key" } }
+		  - { uses: swarm.start_engine, with: { node: node1, locked: true, unlock: false } }
+	END
+	completes "$work/restart.yaml" --events 0 "${risks[@]}"
+	names_not run 'docker swarm unlock'
+	same locked swarm_of node1 .LocalNodeState
+	ran swarm.stop_engine node key_file
+	ran swarm.start_engine node locked unlock
+}
+
 @test "each action was tested with only its required inputs, and with each input" {
 	same "$(folder_actions | to_run)" sort -u "$BATS_FILE_TMPDIR/ran"
 }
