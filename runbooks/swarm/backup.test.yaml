@@ -163,6 +163,24 @@ cases:
     accept: [swarm.held_quorum, swarm.quorum_at_end, swarm.services_at_count]
     expect: { exit: 1, order: [archive, start, back], never: [unlock], message: "'back'" }
 
+  - name: if the plan predicts a locked only manager, the advice is to unlock it
+    world: worlds/one-manager.yaml
+    set:
+      swarm.quorum.held: false
+      swarm.quorum.answering: 0
+      swarm.engines.node1.local_state: locked
+      swarm.engines.node1.control: false
+    expect: { verdict: refused, message: Use swarm/unlock }
+
+  - name: a locked machine that is not the only manager does not change the advice
+    world: worlds/one-manager.yaml
+    set:
+      swarm.quorum.held: false
+      swarm.quorum.answering: 0
+      swarm.engines.node1.answers: false
+      swarm.engines.node4.local_state: locked
+    expect: { verdict: refused, message: Use swarm/recover-quorum }
+
   - name: if the unlock fails, the run fails
     world: worlds/one-manager.yaml
     set: { swarm.cluster.autolock: "on" }

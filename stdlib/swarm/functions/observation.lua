@@ -238,6 +238,8 @@ observation.quorum_problem = func {
     if any(s.managers, function(m) return not m.name end) then
       return text .. leaderless.missing_advice(s) .. ". Then run " .. suggest("diagnose")
     end
+    local only = count(s.managers) == 1 and s.engines[select(2, next(s.managers)).name]
+    if only and only.local_state == "locked" then return text .. "Use swarm/unlock" end
     if #swarm.survivors(s) > 0 then return text .. "Use swarm/recover-quorum" end
     return text .. "Use swarm/start for one of its managers, or swarm/restore with a backup"
   end,
