@@ -158,4 +158,47 @@ test("an autolocked manager is unlocked with the key from another manager, and t
   same(0, #got.logs) -- swarm/restore says itself whether a person must unlock it
 end)
 
+local key = "SWMKEY-1-" .. string.rep("A", 43)
+local with_key = { node = "node2", command = systemctl.command, key_file = "key" }
+
+-- Runs a function of stop_engine with the unlock key in the file `key`.
+local function with_key_file(name, answers, files)
+  local function run(ctx, with)
+    function ctx.secret(text) return text end
+    return swarm.stop_engine[name](ctx, with)
+  end
+  return mocks.act({ run = run }, with_key, answers, { machine = ending(), files = files or { key = key } })
+end
+
+test("an engine is stopped only if the swarm has the key from the file, or says that it has no key", function()
+  local function stop(answer)
+    local node2 = { ["GET /_ping"] = stopped["GET /_ping"], ["GET /swarm/unlockkey"] = answer }
+    return with_key_file("run", stoppable(nil, { node2 = node2 }))
+  end
+  same(nil, stop{ UnlockKey = key }.failed)
+  same(nil, stop{ UnlockKey = "" }.failed)
+  for _, answer in ipairs{ {}, { UnlockKey = "SWMKEY-2-x" }, { UnlockKey = "SWMKEY-1-" .. string.rep("E", 43) } } do
+    local got = stop(answer)
+    has(got.failed, "did not stop its engine")
+    same(0, #got.words)
+  end
+end)
+
+test("after an interrupt, an engine that a step has started is unlocked as soon as it answers", function()
+  local requests = 0
+  local function info()
+    requests = requests + 1
+    return requests < 3 and { status = 500, message = "busy" } or { Swarm = { LocalNodeState = "locked" } }
+  end
+  local got = with_key_file("put_back", { node2 = { ["GET /info"] = info, ["POST /swarm/unlock"] = {} } })
+  same(nil, got.failed)
+  same(key, got.last.UnlockKey)
+  has(got.logs[1], "is unlocked")
+  has(with_key_file("put_back", { node2 = {} }).failed, "its engine does not answer")
+end)
+
+test("after an interrupt, a key file that cannot be read is reported", function()
+  has(with_key_file("put_back", { node2 = manager("id2") }, {}).logs[1], "key cannot be read")
+end)
+
 H.run()

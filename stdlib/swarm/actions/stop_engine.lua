@@ -98,7 +98,7 @@ return action {
       local is_empty, machine = e.swarm_dir == "empty", e.machine and copy(e.machine)
       local desired = e.control and s.quorum.voters == 1 and map(seen(s, "services") or {}, "desired")
       lib.vanish(state, with.node)
-      -- No leader is left to lower the count of a global service.
+      -- No leader is left to lower the count of a global service (seen on Docker Engine 20.10.24).
       for name, n in pairs(desired or {}) do s.services[name].desired = n end
       s.engines[with.node].swarm_dir, s.engines[with.node].machine = is_empty and "empty" or nil, machine
       s.engines[with.node].why, s.engines[with.node].closed = "predicted: connection refused", true

@@ -258,7 +258,7 @@ function lib.started(state, with)
   if with.root and with.root ~= "" then e.root_dir = with.root end
   e.members = map(s.managers, function(o) return o.addr end)
   m.answers, m.reachability, m.members = true, "unknown", keys(s.managers)
-  if with.locked and not others_decide then
+  if with.locked and not others_decide then -- a locked manager lists no members (seen on Docker Engine 20.10.24)
     e.local_state, e.control, e.node_id, m.answers, m.members = "locked", false, nil, false, list{}
     e.key_locked, s.cluster.autolock = true, "on"
     return true
@@ -382,23 +382,20 @@ function lib.unlock(ctx, node, key)
 end
 
 -- Lets the timer start the engine now, if the timer still runs. The timer stays in the state `fired`, so the steps of a resumed
--- run notice that the engine was started. `key`: see lib.unlock.
+-- run notice that the engine was started. With `key` (see lib.unlock), it also unlocks an engine that a step has already started.
 function lib.fire_timer(ctx, node, start, key)
   local timer, state, why = lib.find_timer(ctx, node, start)
   if not state then return ctx.fail(node .. ": quorate could not reach the timer that starts its engine: " .. why) end
-  if not timer then -- swarm.start_engine has ended, but the step that unlocks the engine may not have begun
-    if key and select(2, swarm.info(ctx, node, 30)).LocalNodeState == "locked" then lib.unlock(ctx, node, key) end
-    return
-  end
-  ctx.log(node .. ": starting its engine again")
-  if state == "dead" then lib.run(ctx, node, start) else lib.renew(ctx, timer, 0) end
+  if not timer and not key then return end
+  ctx.log(node .. (timer and ": starting its engine again" or ": making sure that its engine is unlocked"))
+  if state == "dead" then lib.run(ctx, node, start) elseif timer then lib.renew(ctx, timer, 0) end
   local own = swarm.poll(ctx, 120, 1, function()
     local answer, its = swarm.info(ctx, node, 30)
     return answer.ok and its
   end)
   if not own then return ctx.fail(node .. ": its engine does not answer after 120 s. Start it: " .. table.concat(start, " ")) end
   if own.LocalNodeState == "locked" then lib.unlock(ctx, node, key) end
-  ctx.log(node .. ": its engine runs again")
+  if timer then ctx.log(node .. ": its engine runs again") end
 end
 
 -- ---- replacing a swarm folder ------------------------------------------------------------------------------------------------------------

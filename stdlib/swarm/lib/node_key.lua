@@ -57,8 +57,11 @@ function lib.read_checked_key(ctx, with, is_manager)
   if not is_manager then return key, nil end
   local got = ctx.docker(with.node):get("/swarm/unlockkey", { timeout = 20 })
   if not got.ok then return nil, with.node .. ": " .. library "swarm".request_text("GET /swarm/unlockkey", got) end
+  -- Without autolock, the key is empty (seen on Docker Engine 20.10.24).
+  if got.body.UnlockKey == "" then return key, nil end
   local digits = string.match(got.body.UnlockKey or "", "^SWMKEY%-1%-(.+)")
-  if not digits or base64.decode(digits) == bytes_or_why then return key, nil end
+  if not digits then return nil, with.node .. " returned no unlock key that quorate can compare with " .. with.key_file end
+  if base64.decode(digits) == bytes_or_why then return key, nil end
   return nil, with.key_file .. " does not have the unlock key of this swarm. To print the key: docker swarm unlock-key -q"
 end
 
