@@ -211,6 +211,12 @@ cases:
     fail: { "last[node1].join": pending }
     expect: { exit: 7 }
 
+  - name: overlay networks that stay split are reported
+    inputs: { keep: node2 }
+    happen: { overlay: { swarm.gossip_gap: { from: node1, missing: [node4], is_new: true } } }
+    fail: { overlay: timeout }
+    expect: { exit: 11, check: overlay, message: port 7946 }
+
   - name: services that lack tasks at the end are reported
     inputs: { keep: node2 }
     set: { swarm.services.web.running: 3 }

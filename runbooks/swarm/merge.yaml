@@ -186,6 +186,7 @@ steps:
             or (steps.leave.outputs.addresses or {}).data_path_addr }}
 
   - { id: services, uses: swarm.until_tasks_started, on_failure: continue }
+  - { id: overlay, uses: swarm.until_overlay_joined, on_failure: continue }
   - { id: agreed, uses: swarm.until_managers_agree, on_failure: continue }
 
 postconditions:
@@ -212,3 +213,6 @@ postconditions:
     check: count(swarm.underreplicated_services(state.swarm)) == 0
     message: ${{ swarm.describe_lacking_services(state.swarm) }}.
     fix: { advice: To find the cause or restart the tasks, runbook: swarm/repair-services }
+  - id: overlay
+    check: swarm.overlay_problem(state.swarm) == ""
+    message: ${{ swarm.overlay_problem(state.swarm) }}

@@ -208,6 +208,12 @@ cases:
     fail: { "replace[node3].down": timeout }
     expect: { exit: 1, never: ["replace[node3].remove"] }
 
+  - name: the run waits for a machine that has not found the overlay networks yet
+    attest: [node3]
+    happen: { overlay: { swarm.gossip_gap: { from: node1, missing: [node4], is_new: true } } }
+    fail: { overlay: timeout }
+    expect: { exit: 0, order: [overlay] }
+
   - name: a service that does not get its tasks does not stop the replacement
     attest: [node3]
     set: { swarm.services.web.running: 3 }

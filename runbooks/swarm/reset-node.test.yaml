@@ -206,6 +206,11 @@ cases:
     fail: { reset.join: lands_apart }
     expect: { exit: 7 }
 
+  - name: the run waits for a machine that has not found the overlay networks yet
+    happen: { overlay: { swarm.gossip_gap: { from: node1, missing: [node4], is_new: true } } }
+    fail: { overlay: timeout }
+    expect: { exit: 0, order: [overlay] }
+
   - name: a machine that does not stay ready is reported
     happen: { reset.services: { swarm.nodes.new-node4.state: down, swarm.services.web.running: 3 } }
     fail: { reset.services: timeout }

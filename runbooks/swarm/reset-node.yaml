@@ -162,6 +162,8 @@ steps:
             or (steps.leave.outputs.addresses or {}).data_path_addr }}
       - { id: services, uses: swarm.until_tasks_started, on_failure: continue }
 
+  - { id: overlay, uses: swarm.until_overlay_joined, on_failure: continue }
+
 postconditions:
   - id: data-in-place
     check: swarm.describe_waiting_data(state.swarm) == ""

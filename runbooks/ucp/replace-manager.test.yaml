@@ -207,6 +207,11 @@ cases:
     fail: { healthy: timeout }
     expect: { exit: 1, never: [services] }
 
+  - name: the run waits for a machine that has not found the overlay networks yet
+    happen: { overlay: { swarm.gossip_gap: { from: node1, missing: [node4], is_new: true } } }
+    fail: { overlay: timeout }
+    expect: { exit: 0, order: [overlay] }
+
   - name: a service without its tasks does not make the replacement fail
     set: { swarm.services.web: { mode: replicated, desired: 2, running: 1, spread: {} } }
     fail: { services: timeout }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# shellcheck disable=SC2154
+# shellcheck disable=SC2154,SC2016
 # The machines of a site are in two swarms. swarm/merge moves the machines of one swarm to the other swarm.
 
 bats_require_minimum_version 1.5.0
@@ -123,6 +123,19 @@ own_swarm() {
 	same worker role_of node4
 	same worker role_of node5 # four managers tolerate only one failure, the same as three managers
 	until_ 30 tasks_run web 4
+}
+
+@test "a merge ends only when the moved machines have found the overlay networks" {
+	local rules='for p in tcp udp; do for c in INPUT OUTPUT; do iptables $o $c -p $p --dport 7946 -j DROP; done; done'
+	own_swarm node5 node4
+	"$lab" ssh node4 "o=-I; $rules"
+	quorate_start late run swarm/merge --yes
+	once late 300 says late ' overlay +.*no contact with node4'
+	"$lab" ssh node4 "o=-D; $rules"
+	quorate_end late
+	exits late 0
+	nothing_left_for swarm/merge
+	until_ 30 overlay_works
 }
 
 @test "two swarms with one ID are merged, although quorate is killed three times" {
