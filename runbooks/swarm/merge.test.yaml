@@ -217,6 +217,17 @@ cases:
     fail: { overlay: timeout }
     expect: { exit: 11, check: overlay, message: port 7946 }
 
+  - name: split overlay networks of the discarded swarm do not count
+    set: { swarm.gossip_gap: { from: node2, missing: [node4] } }
+    expect: { exit: 0, state: state.swarm.gossip_gap == nil }
+
+  - name: split overlay networks of the swarm to keep count, also if it is the smaller swarm
+    set:
+      swarm.others.aaaa1node1aaaaaaaaaaaaaaa.gossip_gap:
+        { from: node1, missing: [node4], is_outside: true }
+    fail: { overlay: timeout }
+    expect: { exit: 11, check: overlay, message: node1 has left the gossip }
+
   - name: services that lack tasks at the end are reported
     inputs: { keep: node2 }
     set: { swarm.services.web.running: 3 }

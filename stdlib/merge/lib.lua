@@ -6,8 +6,9 @@
 local swarm = library "swarm"
 local lib = {}
 
--- The parts of the state that each swarm has.
-local parts = { "cluster", "quorum", "managers", "nodes", "services", "places" }
+-- The parts of the state that each swarm has: the keys of `others` in the schema of the probe.
+local parts = { "cluster", "quorum", "managers", "nodes", "services", "places", "gossip_gap", "overlay_traffic",
+                "duplicate_addresses" }
 
 -- The sorted names of the managers that report this node as their leader.
 function lib.named_by(s, leader)

@@ -29,6 +29,13 @@ test("an action in one of two swarms sees two nodes, and all other parts of ctx"
   for name, member in E.pairs(ctx) do assert(name == "nodes" or limited[name] == member, name) end
 end)
 
+test("the view of a swarm has each part that the probe can read of it", function()
+  local s, parts = engines.probe(split(), three), swarm.cluster.schema.keys.others.of.keys
+  for key in E.pairs(parts) do s.others.id1[key] = s.others.id1[key] or {} end
+  local view = E.library("merge").view(s, "id1")
+  for key in E.pairs(parts) do assert(view[key] == s.others.id1[key], key) end
+end)
+
 test("one swarm has no others", function()
   same(nil, engines.probe({ node1 = manager(1, m3, nodes(m3, 1)), node2 = manager(2, m3, nodes(m3, 1)) }, three).others)
 end)
