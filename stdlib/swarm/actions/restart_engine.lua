@@ -96,7 +96,7 @@ return action {
                                             start_command = with.start_command }, function() return { ok = true } end)
       if problem then return ctx.fail(node .. ": " .. problem .. ". Its log: journalctl -u docker") end
     end
-    if select(2, lib.info(ctx, node, 30)).LocalNodeState == "locked" then control.unlock(ctx, node, key) end
+    control.finish_start(ctx, node, with.start_command, key)
     if must_restart then registration.repeat_if_lost(ctx, node, with.stop_command, with.start_command) end
     if next(before.tasks or {}) then await_report(ctx, node, facts.node_id, before.tasks) end
     return {}

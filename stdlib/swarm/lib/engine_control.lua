@@ -381,6 +381,16 @@ function lib.unlock(ctx, node, key)
     advice)
 end
 
+-- Waits until an engine answers after the command `start`, and unlocks it if it is locked. `key`: see lib.unlock.
+function lib.finish_start(ctx, node, start, key)
+  local own = swarm.poll(ctx, 120, 1, function()
+    local answer, its = swarm.info(ctx, node, 30)
+    return answer.ok and its
+  end)
+  if not own then return ctx.fail(node .. ": its engine does not answer after 120 s. Start it: " .. table.concat(start, " ")) end
+  if own.LocalNodeState == "locked" then lib.unlock(ctx, node, key) end
+end
+
 -- Lets the timer start the engine now, if the timer still runs. The timer stays in the state `fired`, so the steps of a resumed
 -- run notice that the engine was started. With `key` (see lib.unlock), it also unlocks an engine that a step has already started.
 function lib.fire_timer(ctx, node, start, key)
@@ -389,12 +399,7 @@ function lib.fire_timer(ctx, node, start, key)
   if not timer and not key then return end
   ctx.log(node .. (timer and ": starting its engine again" or ": making sure that its engine is unlocked"))
   if state == "dead" then lib.run(ctx, node, start) elseif timer then lib.renew(ctx, timer, 0) end
-  local own = swarm.poll(ctx, 120, 1, function()
-    local answer, its = swarm.info(ctx, node, 30)
-    return answer.ok and its
-  end)
-  if not own then return ctx.fail(node .. ": its engine does not answer after 120 s. Start it: " .. table.concat(start, " ")) end
-  if own.LocalNodeState == "locked" then lib.unlock(ctx, node, key) end
+  lib.finish_start(ctx, node, start, key)
   if timer then ctx.log(node .. ": its engine runs again") end
 end
 
