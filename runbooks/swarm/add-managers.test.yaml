@@ -230,6 +230,11 @@ cases:
     world: worlds/two-leaders.yaml
     expect: { verdict: refused, message: two swarms with one ID have two leaders }
 
+  - name: overlay networks that stay split do not stop the run
+    happen: { overlay: { swarm.gossip_gap: { from: node1, missing: [node4], is_new: true } } }
+    fail: { overlay: timeout }
+    expect: { exit: 0, order: [overlay] }
+
   - name: a service that does not get its tasks does not stop the run
     happen:
       services: { swarm.services.db: { mode: replicated, desired: 1, running: 0, spread: {} } }

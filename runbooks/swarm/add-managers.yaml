@@ -158,6 +158,10 @@ steps:
           ${{ item.name }}.
 
   - { id: services, uses: swarm.until_tasks_started, on_failure: continue }
+  - id: overlay
+    note: ${{ swarm.overlay_doubt(state.swarm) }}
+    uses: swarm.until_overlay_joined
+    on_failure: continue
 
 postconditions:
   - id: data-in-place

@@ -186,7 +186,10 @@ steps:
             or (steps.leave.outputs.addresses or {}).data_path_addr }}
 
   - { id: services, uses: swarm.until_tasks_started, on_failure: continue }
-  - { id: overlay, uses: swarm.until_overlay_joined, on_failure: continue }
+  - id: overlay
+    note: ${{ swarm.overlay_doubt(state.swarm) }}
+    uses: swarm.until_overlay_joined
+    on_failure: continue
   - { id: agreed, uses: swarm.until_managers_agree, on_failure: continue }
 
 postconditions:

@@ -5,7 +5,7 @@ world: worlds/healthy.yaml
 
 cases:
   - name: the certificates of all nodes are renewed
-    expect: { verdict: safe, order: [renew], never: ["again[node3].leave"] }
+    expect: { verdict: safe, order: [renew], never: ["again[node3].leave", overlay] }
 
   - name: if the rotation fails, the run stops
     fail: { renew: failed }
@@ -170,7 +170,8 @@ cases:
     world: worlds/two-leaders.yaml
     expect: { verdict: refused, message: two swarms with one ID have two leaders }
 
-  - name: the run waits for a machine that has not found the overlay networks yet
+  - name: overlay networks that stay split do not stop the run
+    set: *expired
     happen: { overlay: { swarm.gossip_gap: { from: node1, missing: [node4], is_new: true } } }
     fail: { overlay: timeout }
     expect: { exit: 0, order: [overlay] }

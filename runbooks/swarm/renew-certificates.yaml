@@ -104,7 +104,11 @@ steps:
     uses: swarm.renew_certificates
 
   - { id: services, uses: swarm.until_tasks_started, on_failure: continue }
-  - { id: overlay, uses: swarm.until_overlay_joined, on_failure: continue }
+  - id: overlay
+    if: count(inputs.expired) > 0
+    note: ${{ swarm.overlay_doubt(state.swarm) }}
+    uses: swarm.until_overlay_joined
+    on_failure: continue
   - { id: agreed, uses: swarm.until_managers_agree, on_failure: continue }
 
 postconditions:

@@ -208,7 +208,7 @@ cases:
     fail: { "replace[node3].down": timeout }
     expect: { exit: 1, never: ["replace[node3].remove"] }
 
-  - name: the run waits for a machine that has not found the overlay networks yet
+  - name: overlay networks that stay split do not stop the run
     attest: [node3]
     happen: { overlay: { swarm.gossip_gap: { from: node1, missing: [node4], is_new: true } } }
     fail: { overlay: timeout }

@@ -191,7 +191,10 @@ steps:
     with: { node_id: "${{ swarm.spare_manager(state.swarm).node_id }}" }
 
   - { id: services, uses: swarm.until_tasks_started, on_failure: continue }
-  - { id: overlay, uses: swarm.until_overlay_joined, on_failure: continue }
+  - id: overlay
+    note: ${{ swarm.overlay_doubt(state.swarm) }}
+    uses: swarm.until_overlay_joined
+    on_failure: continue
   - { id: agreed, uses: swarm.until_managers_agree, on_failure: continue }
 
 postconditions:

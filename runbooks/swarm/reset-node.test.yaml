@@ -47,7 +47,7 @@ cases:
     inputs: { nodes: [node4], join: "no" }
     expect:
       order: [reset.leave, reset.remove]
-      never: [reset.copy, reset.join]
+      never: [reset.copy, reset.join, overlay]
       state: state.swarm.engines.node4.local_state == "inactive"
 
   - name: if the join fails, the swarm keeps the role, the labels and the availability
@@ -206,7 +206,7 @@ cases:
     fail: { reset.join: lands_apart }
     expect: { exit: 7 }
 
-  - name: the run waits for a machine that has not found the overlay networks yet
+  - name: overlay networks that stay split do not stop the run
     happen: { overlay: { swarm.gossip_gap: { from: node1, missing: [node4], is_new: true } } }
     fail: { overlay: timeout }
     expect: { exit: 0, order: [overlay] }

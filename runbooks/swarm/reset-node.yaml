@@ -162,7 +162,11 @@ steps:
             or (steps.leave.outputs.addresses or {}).data_path_addr }}
       - { id: services, uses: swarm.until_tasks_started, on_failure: continue }
 
-  - { id: overlay, uses: swarm.until_overlay_joined, on_failure: continue }
+  - id: overlay
+    if: inputs.join ~= "no"
+    note: ${{ swarm.overlay_doubt(state.swarm) }}
+    uses: swarm.until_overlay_joined
+    on_failure: continue
 
 postconditions:
   - id: data-in-place

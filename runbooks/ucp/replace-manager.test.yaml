@@ -207,7 +207,7 @@ cases:
     fail: { healthy: timeout }
     expect: { exit: 1, never: [services] }
 
-  - name: the run waits for a machine that has not found the overlay networks yet
+  - name: overlay networks that stay split do not stop the run
     happen: { overlay: { swarm.gossip_gap: { from: node1, missing: [node4], is_new: true } } }
     fail: { overlay: timeout }
     expect: { exit: 0, order: [overlay] }

@@ -177,7 +177,10 @@ steps:
         effect: { ucp: "${{ ucp.after_manager_ready(state.ucp, item.name) }}" }
 
   - { id: services, uses: swarm.until_tasks_started, on_failure: continue }
-  - { id: overlay, uses: swarm.until_overlay_joined, on_failure: continue }
+  - id: overlay
+    note: ${{ swarm.overlay_doubt(state.swarm) }}
+    uses: swarm.until_overlay_joined
+    on_failure: continue
 
 postconditions:
   - id: data-in-place
