@@ -413,4 +413,11 @@ test("no sequence of steps and returning members gives two leaders, or promotes 
   assert(promotions > 100, "only " .. promotions .. " promotions were tried")
 end)
 
+test("a restore test that fails in the same second as the last success is a problem", function()
+  local c = { leader = "a", state = { backups = { a = { ok = true, value = { newest_age = 9, tested_by = "toy/test" } } } } }
+  local function problem(ages) return functions.review_backups.call(c, { ["toy/test"] = ages }).problem end
+  same(nil, problem { passed = 0, failed = 1 })
+  assert(problem { passed = 0, failed = 0 })
+end)
+
 H.run()

@@ -9,7 +9,7 @@ local function review_test(review, runbook, runs, cluster)
   local command = suggest { runbook = runbook, cluster = cluster }
   local own = runs[runbook] or {}
   if own.passed then review.note = review.note .. ", and the last restore test passed " .. text.span(own.passed) .. " ago" end
-  if own.failed and own.failed < (own.passed or math.huge) then
+  if own.failed and own.failed <= (own.passed or math.huge) then -- the ages are whole seconds, so they can be equal
     review.problem = "the last restore test of " .. cluster .. " failed " .. text.span(own.failed) .. " ago. To find it: " ..
       suggest("runs")
   elseif not own.passed then
