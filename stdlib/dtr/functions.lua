@@ -235,6 +235,9 @@ functions.old_ports = func {
 functions.picture = func {
   summary = "picture(dtr) → one line, such as \"node4, node5; no answer: node6. 3 replicas, 2 needed: quorum\". The line names replicas by their nodes",
   call = function(d)
+    if seen(d, "installed") == false then return "no replica" end
+    local unknown = lib.missing(d)
+    if unknown then return unknown end
     local v = lib.view(d)
     local holder, group = lib.holder(d, v)
     local index, counted, sides = {}, {}, {}

@@ -20,6 +20,7 @@ local function undecided(doubt, words, engines, replicas, o)
   has(select(2, E.seen(got, "installed")), words)
   has(select(2, dtr.healthy.holds({ dtr = got })), words)
   same(false, dtr.is_installed(got))
+  same("it is not known whether DTR is installed: " .. select(2, E.seen(got, "installed")), dtr.picture(got))
 end
 
 -- Returns the engine of a manager without DTR. network: whether the swarm has DTR's network. hosts: the other nodes of the swarm.
@@ -37,6 +38,10 @@ end)
 
 test("in a swarm without DTR's network, DTR is not installed, even if a machine does not answer", function()
   same(false, world({ node1 = manager(false), node2 = false }, {}).installed)
+end)
+
+test("the line about a cluster without DTR reports no lost quorum", function()
+  same("no replica", dtr.picture(world({ node1 = manager(false) }, {})))
 end)
 
 test("a cluster without DTR has no fault, unless its site names a DTR", function()
