@@ -54,7 +54,7 @@ faults:
     causes: The disk has failed, or the machine has booted without it.
     remedy: >-
       Stop the application, mount the disk, and start it again. If the disk is lost, remove it from
-      /etc/fstab, and run diagnose again.
+      /etc/fstab, or remove its mount unit. Then run diagnose again.
   - if: value.is_restoring
     message: a restore has not finished
     repair: app/restore

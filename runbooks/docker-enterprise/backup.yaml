@@ -86,7 +86,7 @@ preconditions:
     check: state.swarm.quorum.voters > 1 or inputs.outage
     message: >-
       The swarm has only one manager, so the backup of all layers needs an outage of UCP and of the
-      swarm.
+      swarm. The applications on this machine STOP, too.
     fix: ${{ swarm.accept_outage(state.swarm, "docker-enterprise/backup", inputs) }}
 
 steps:

@@ -241,3 +241,29 @@ cases:
           problems: [{ kind: loop, tasks: 1, what: a cause, next: an advice }] }
     fail: { services: timeout }
     expect: { exit: 0, state: state.swarm.services.web.running == 1 }
+
+  - name: a standalone container is brought back
+    inputs: { node: node2 }
+    set: &with_proxy
+      swarm.engines.node2.standalone:
+        containers: [{ name: proxy, has_policy: true, networks: {} }]
+    expect: { order: [containers] }
+
+  - name: a standalone container that stays down is named
+    inputs: { node: node2 }
+    set: *with_proxy
+    happen: { containers: { swarm.engines.node2.standalone: null } }
+    fail: { containers: failed }
+    expect: { exit: 11, message: docker start proxy }
+
+  - name: a new swarm that has services gets its backup
+    set:
+      swarm.nodes.dddd4node4ddddddddddddddd: null
+      swarm.engines.node4.tasks: { shop: 1 }
+      swarm.engines.node4.tasks_of: old
+    expect: { order: [archive] }
+
+  - name: a task that has left its volume during the stop is named
+    happen:
+      back: { swarm.services.web.movable_volumes: { names: [data], nodes: [node3], is_new: true } }
+    expect: { exit: 11, message: with an empty volume }

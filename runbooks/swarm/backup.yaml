@@ -22,11 +22,12 @@ inputs:
     type: path
     required: true
     description: >-
-      The tar.gz file to write. An existing backup is replaced only when the new one is complete
+      The tar.gz file to write. A backup of the same swarm is replaced when the new one is complete.
+      Any other file gets a new name
   node:
     type: node
     default: ${{ swarm.best_backup_node(state.swarm) }}
-    description: The manager to back up
+    description: The manager to back up. The default has the fewest tasks, and no local data
   outage:
     type: boolean
     default: false
@@ -62,6 +63,9 @@ state:
   swarm: { probe: swarm.cluster }
 
 vars:
+  containers: ${{ swarm.running_containers(state.swarm, { inputs.node }) }}
+  origin: ${{ swarm.backup_origin(state.swarm, inputs.node) }}
+  moved: ${{ swarm.describe_moved_volumes(state.swarm) }}
   # Otherwise another manager returns the unlock key.
   key_file: ${{ swarm.restart_needs_key(state.swarm, { inputs.node }) and inputs.key_file or nil }}
 
@@ -74,7 +78,7 @@ preconditions:
     message: ${{ swarm.quorum_problem(state.swarm) }}.
     fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: not-replaced
-    check: count(swarm.abandoned_workers(state.swarm)) == 0
+    check: not swarm.is_empty_replacement(state.swarm)
     message: >-
       This swarm is new and has no services, so its backup must not replace one of the old swarm.
       To see the way back: ${{ suggest('diagnose') }}
@@ -107,7 +111,7 @@ preconditions:
     check: state.swarm.quorum.voters > 1 or inputs.outage
     message: >-
       ${{ inputs.node }} is the only manager. While its engine is stopped, the swarm cannot schedule
-      tasks or accept changes.
+      tasks or accept changes. The applications on this machine STOP, too.
     fix: ${{ swarm.accept_outage(state.swarm, "swarm/backup", inputs) }}
   - id: key-available
     severity: warning
@@ -151,6 +155,7 @@ steps:
       address: ${{ steps.stop.outputs.address }}
       cluster_id: ${{ steps.stop.outputs.cluster_id }}
       autolock: ${{ steps.stop.outputs.autolock }}
+      origin: ${{ vars.origin }}
     on_failure: continue
 
   - id: start
@@ -183,6 +188,13 @@ steps:
 
   - { id: services, uses: swarm.until_tasks_started, on_failure: continue }
 
+  - id: containers
+    title: Bring back ${{ swarm.describe_containers(vars.containers) }}, if interrupted
+    if: count(vars.containers) > 0
+    uses: swarm.restore_containers
+    with: { before: "${{ vars.containers }}" }
+    on_failure: continue
+
   - id: kept
     title: Check that the backup was made
     wait_for: >-
@@ -205,3 +217,10 @@ postconditions:
     message: >-
       The backup is complete. ${{ swarm.describe_new_failures(state.swarm, inputs.running_tasks) }}
     fix: { advice: To find the cause or restart the tasks, runbook: swarm/repair-services }
+  - id: data-in-place
+    check: contains({ "", vars.moved }, swarm.describe_moved_volumes(state.swarm))
+    message: The backup is complete. ${{ swarm.describe_moved_volumes(state.swarm) }}
+  - id: containers-back
+    check: swarm.describe_lost_containers(state.swarm, vars.containers) == ""
+    message: >-
+      The backup is complete. ${{ swarm.describe_lost_containers(state.swarm, vars.containers) }}

@@ -66,6 +66,9 @@ inputs:
 state:
   swarm: { probe: swarm.cluster }
 
+vars:
+  containers: ${{ swarm.running_containers(state.swarm) }}
+
 preconditions:
   - id: one-swarm
     check: not swarm.two_swarms and state.swarm.others == nil
@@ -242,7 +245,7 @@ steps:
           node_id: ${{ item.node_id }}
           rejoin:
             role: worker
-            advertise_addr: ${{ item.address }}
+            advertise_addr: ${{ swarm.address_after_move(state.swarm, item) }}
             old_addresses: ${{ swarm.is_forwarding(state.swarm) }}
             data_path_addr: ${{ inputs.data_path_addr[item.name] }}
       - id: remove
@@ -258,7 +261,7 @@ steps:
           role: worker
           labels: ${{ item.labels }}
           availability: ${{ item.availability }}
-          advertise_addr: ${{ item.address }}
+          advertise_addr: ${{ swarm.address_after_move(state.swarm, item) }}
           left: true
           old_addresses: ${{ swarm.is_forwarding(state.swarm) }}
           data_path_addr: >-
@@ -315,6 +318,13 @@ steps:
     uses: swarm.until_managers_agree
     on_failure: continue
 
+  - id: containers
+    title: Bring back ${{ swarm.describe_containers(vars.containers) }}, if interrupted
+    if: count(vars.containers) > 0
+    uses: swarm.restore_containers
+    with: { before: "${{ vars.containers }}" }
+    on_failure: continue
+
 postconditions:
   - id: data-in-place
     check: swarm.describe_waiting_data(state.swarm) == ""
@@ -331,3 +341,6 @@ postconditions:
     check: swarm.describe_new_failures(state.swarm, inputs.running_tasks) == ""
     message: ${{ swarm.describe_new_failures(state.swarm, inputs.running_tasks) }}
     fix: { advice: To find the cause or restart the tasks, runbook: swarm/repair-services }
+  - id: containers-back
+    check: swarm.describe_lost_containers(state.swarm, vars.containers) == ""
+    message: ${{ swarm.describe_lost_containers(state.swarm, vars.containers) }}

@@ -300,3 +300,15 @@ cases:
           volumes: [data], local_volume: true, constraints: ["node.labels.db==1"] }
         swarm.places: { node1: { config: place, node_id: old, role: worker, labels: { db: "1" } } }
     expect: { exit: 11, message: holds back the label db=1 }
+
+  - name: a standalone container is brought back
+    set: &with_proxy
+      swarm.engines.node3.standalone:
+        containers: [{ name: proxy, has_policy: true, networks: {} }]
+    expect: { order: [containers] }
+
+  - name: a standalone container that stays down is named
+    set: *with_proxy
+    happen: { containers: { swarm.engines.node3.standalone: null } }
+    fail: { containers: failed }
+    expect: { exit: 11, message: docker start proxy }

@@ -47,6 +47,9 @@ inputs:
 state:
   swarm: { probe: swarm.cluster }
 
+vars:
+  containers: ${{ swarm.running_containers(state.swarm) }}
+
 preconditions:
   - id: two-swarms
     check: count(state.swarm.others or {}) > 0
@@ -192,6 +195,13 @@ steps:
     on_failure: continue
   - { id: agreed, uses: swarm.until_managers_agree, on_failure: continue }
 
+  - id: containers
+    title: Bring back ${{ swarm.describe_containers(vars.containers) }}, if interrupted
+    if: count(vars.containers) > 0
+    uses: swarm.restore_containers
+    with: { before: "${{ vars.containers }}" }
+    on_failure: continue
+
 postconditions:
   - id: data-in-place
     check: swarm.describe_waiting_data(state.swarm) == ""
@@ -219,3 +229,6 @@ postconditions:
   - id: overlay
     check: swarm.overlay_problem(state.swarm) == ""
     message: ${{ swarm.overlay_problem(state.swarm) }}
+  - id: containers-back
+    check: swarm.describe_lost_containers(state.swarm, vars.containers) == ""
+    message: ${{ swarm.describe_lost_containers(state.swarm, vars.containers) }}

@@ -828,3 +828,15 @@ cases:
     attest: []
     fail: { workers: timeout }
     expect: { state: state.swarm.quorum.voters == 3 }
+
+  - name: a standalone container is brought back
+    set: &with_proxy
+      swarm.engines.node1.standalone:
+        containers: [{ name: proxy, has_policy: true, networks: {} }]
+    expect: { order: [containers] }
+
+  - name: a standalone container that stays down is named
+    set: *with_proxy
+    happen: { containers: { swarm.engines.node1.standalone: null } }
+    fail: { containers: failed }
+    expect: { exit: 11, message: docker start proxy }

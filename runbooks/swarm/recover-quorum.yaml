@@ -68,6 +68,9 @@ inputs:
 
 state: { swarm: { probe: swarm.cluster } }
 
+vars:
+  containers: ${{ swarm.running_containers(state.swarm) }}
+
 preconditions:
   - id: one-swarm
     check: not swarm.two_swarms
@@ -293,6 +296,13 @@ steps:
     on_failure: continue
   - { id: agreed, uses: swarm.until_managers_agree, on_failure: continue }
 
+  - id: containers
+    title: Bring back ${{ swarm.describe_containers(vars.containers) }}, if interrupted
+    if: count(vars.containers) > 0
+    uses: swarm.restore_containers
+    with: { before: "${{ vars.containers }}" }
+    on_failure: continue
+
 postconditions:
   - id: data-in-place
     check: swarm.describe_waiting_data(state.swarm) == ""
@@ -323,3 +333,6 @@ postconditions:
   - id: overlay
     check: swarm.overlay_problem(state.swarm) == ""
     message: ${{ swarm.overlay_problem(state.swarm) }}
+  - id: containers-back
+    check: swarm.describe_lost_containers(state.swarm, vars.containers) == ""
+    message: ${{ swarm.describe_lost_containers(state.swarm, vars.containers) }}

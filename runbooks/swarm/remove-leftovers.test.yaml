@@ -42,3 +42,16 @@ cases:
     set: *forwarded
     fail: { forwarding: failed }
     expect: { exit: 1 }
+
+  - name: a standalone container is brought back
+    set: &with_proxy
+      <<: *edited
+      swarm.engines.node2.standalone:
+        containers: [{ name: proxy, has_policy: true, networks: {} }]
+    expect: { order: [containers] }
+
+  - name: a standalone container that stays down is named
+    set: *with_proxy
+    happen: { containers: { swarm.engines.node2.standalone: null } }
+    fail: { containers: failed }
+    expect: { exit: 11, message: docker start proxy }

@@ -29,6 +29,9 @@ inputs:
 
 state: { swarm: { probe: swarm.cluster } }
 
+vars:
+  containers: ${{ swarm.running_containers(state.swarm, inputs.nodes) }}
+
 preconditions:
   - id: nothing-to-remove
     check: >-
@@ -61,3 +64,15 @@ steps:
     if: count(swarm.needless_forwarders(state.swarm)) > 0
     uses: swarm.forward_addresses
     with: { nodes: "${{ swarm.needless_forwarders(state.swarm) }}", moves: [] }
+
+  - id: containers
+    title: Bring back ${{ swarm.describe_containers(vars.containers) }}, if interrupted
+    if: count(vars.containers) > 0
+    uses: swarm.restore_containers
+    with: { before: "${{ vars.containers }}" }
+    on_failure: continue
+
+postconditions:
+  - id: containers-back
+    check: swarm.describe_lost_containers(state.swarm, vars.containers) == ""
+    message: ${{ swarm.describe_lost_containers(state.swarm, vars.containers) }}

@@ -41,6 +41,9 @@ inputs:
 state:
   swarm: { probe: swarm.cluster }
 
+vars:
+  containers: ${{ swarm.running_containers(state.swarm) }}
+
 preconditions:
   - id: one-swarm
     check: not swarm.two_swarms and state.swarm.others == nil
@@ -111,6 +114,13 @@ steps:
     on_failure: continue
   - { id: agreed, uses: swarm.until_managers_agree, on_failure: continue }
 
+  - id: containers
+    title: Bring back ${{ swarm.describe_containers(vars.containers) }}, if interrupted
+    if: count(vars.containers) > 0
+    uses: swarm.restore_containers
+    with: { before: "${{ vars.containers }}" }
+    on_failure: continue
+
 postconditions:
   - id: data-in-place
     check: swarm.describe_waiting_data(state.swarm) == ""
@@ -122,3 +132,6 @@ postconditions:
     check: swarm.describe_new_failures(state.swarm, inputs.running_tasks) == ""
     message: ${{ swarm.describe_new_failures(state.swarm, inputs.running_tasks) }}
     fix: { advice: To find the cause or restart the tasks, runbook: swarm/repair-services }
+  - id: containers-back
+    check: swarm.describe_lost_containers(state.swarm, vars.containers) == ""
+    message: ${{ swarm.describe_lost_containers(state.swarm, vars.containers) }}

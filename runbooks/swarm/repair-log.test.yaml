@@ -101,3 +101,15 @@ cases:
   - name: the repair needs a shell on the node
     set: { swarm.engines.node1.swarm_dir: unknown }
     expect: { verdict: refused, check: shell, message: "ssh://" }
+
+  - name: a standalone container is brought back
+    set: &with_proxy
+      swarm.engines.node1.standalone:
+        containers: [{ name: proxy, has_policy: true, networks: {} }]
+    expect: { order: [containers] }
+
+  - name: a standalone container that stays down is named
+    set: *with_proxy
+    happen: { containers: { swarm.engines.node1.standalone: null } }
+    fail: { containers: failed }
+    expect: { exit: 11, message: docker start proxy }

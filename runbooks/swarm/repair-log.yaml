@@ -32,6 +32,9 @@ inputs:
 state:
   swarm: { probe: swarm.cluster }
 
+vars:
+  containers: ${{ swarm.running_containers(state.swarm, { inputs.node }) }}
+
 preconditions:
   - id: unreadable
     check: swarm.cannot_read_log(state.swarm, inputs.node)
@@ -129,6 +132,13 @@ steps:
       - { id: workers, uses: swarm.until_workers_ready, timeout: 2m, on_failure: continue }
       - { id: services, uses: swarm.until_tasks_started, on_failure: continue }
 
+  - id: containers
+    title: Bring back ${{ swarm.describe_containers(vars.containers) }}, if interrupted
+    if: count(vars.containers) > 0
+    uses: swarm.restore_containers
+    with: { before: "${{ vars.containers }}" }
+    on_failure: continue
+
 postconditions:
   - id: no-problem
     check: swarm.recovery_problem(state.swarm) == ""
@@ -138,3 +148,6 @@ postconditions:
     check: count(swarm.underreplicated_services(state.swarm)) == 0
     message: ${{ swarm.describe_lacking_services(state.swarm) }}.
     fix: { advice: To find the cause or restart the tasks, runbook: swarm/repair-services }
+  - id: containers-back
+    check: swarm.describe_lost_containers(state.swarm, vars.containers) == ""
+    message: ${{ swarm.describe_lost_containers(state.swarm, vars.containers) }}

@@ -285,3 +285,15 @@ cases:
         volumes: [data], local_volume: true, constraints: ["node.labels.db==1"] }
     attest: []
     expect: { exit: 11, state: 'state.swarm.nodes[swarm.node_id(state.swarm, "node1")].labels.db == nil' }
+
+  - name: a standalone container is brought back
+    set: &with_proxy
+      swarm.engines.node3.standalone:
+        containers: [{ name: proxy, has_policy: true, networks: {} }]
+    expect: { order: [containers] }
+
+  - name: a standalone container that stays down is named
+    set: *with_proxy
+    happen: { containers: { swarm.engines.node3.standalone: null } }
+    fail: { containers: failed }
+    expect: { exit: 11, message: docker start proxy }

@@ -292,3 +292,15 @@ cases:
       swarm.engines.node4.tasks: { shop: 1 }
       swarm.engines.node4.saved_tasks: [/var/lib/docker/swarm.quorate-tasks-1]
     expect: { exit: 11, message: README on node4 }
+
+  - name: a standalone container is brought back
+    set: &with_proxy
+      swarm.engines.node4.standalone:
+        containers: [{ name: proxy, has_policy: true, networks: {} }]
+    expect: { order: [containers] }
+
+  - name: a standalone container that stays down is named
+    set: *with_proxy
+    happen: { containers: { swarm.engines.node4.standalone: null } }
+    fail: { containers: failed }
+    expect: { exit: 11, message: docker start proxy }

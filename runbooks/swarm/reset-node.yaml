@@ -50,6 +50,10 @@ inputs:
 state:
   swarm: { probe: swarm.cluster }
 
+vars:
+  containers: >-
+    ${{ swarm.running_containers(state.swarm, inputs.join ~= "no" and inputs.nodes or {}) }}
+
 preconditions:
   - id: one-swarm
     check: not swarm.two_swarms and state.swarm.others == nil
@@ -168,6 +172,13 @@ steps:
     uses: swarm.until_overlay_joined
     on_failure: continue
 
+  - id: containers
+    title: Bring back ${{ swarm.describe_containers(vars.containers) }}, if interrupted
+    if: count(vars.containers) > 0
+    uses: swarm.restore_containers
+    with: { before: "${{ vars.containers }}" }
+    on_failure: continue
+
 postconditions:
   - id: data-in-place
     check: swarm.describe_waiting_data(state.swarm) == ""
@@ -187,3 +198,6 @@ postconditions:
       These services run fewer tasks than before:
       ${{ table.concat(swarm.services_with_lost_tasks(state.swarm, inputs.running_tasks), ", ") }}.
     fix: { advice: To find the cause or restart the tasks, runbook: swarm/repair-services }
+  - id: containers-back
+    check: swarm.describe_lost_containers(state.swarm, vars.containers) == ""
+    message: ${{ swarm.describe_lost_containers(state.swarm, vars.containers) }}

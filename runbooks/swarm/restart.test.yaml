@@ -154,3 +154,15 @@ cases:
   - name: a split brain is refused
     world: worlds/two-leaders.yaml
     expect: { verdict: refused, message: two swarms with one ID have two leaders }
+
+  - name: a standalone container is brought back
+    set: &with_proxy
+      swarm.engines.node4.standalone:
+        containers: [{ name: proxy, has_policy: true, networks: {} }]
+    expect: { order: [containers] }
+
+  - name: a standalone container that stays down is named
+    set: *with_proxy
+    happen: { containers: { swarm.engines.node4.standalone: null } }
+    fail: { containers: failed }
+    expect: { exit: 11, message: docker start proxy }

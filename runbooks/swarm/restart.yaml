@@ -46,6 +46,9 @@ inputs:
 state:
   swarm: { probe: swarm.cluster }
 
+vars:
+  containers: ${{ swarm.running_containers(state.swarm, inputs.nodes) }}
+
 preconditions:
   - id: one-swarm
     check: not swarm.two_swarms and state.swarm.others == nil
@@ -140,6 +143,13 @@ steps:
         uses: swarm.until_overlay_joined
         on_failure: continue
 
+  - id: containers
+    title: Bring back ${{ swarm.describe_containers(vars.containers) }}, if interrupted
+    if: count(vars.containers) > 0
+    uses: swarm.restore_containers
+    with: { before: "${{ vars.containers }}" }
+    on_failure: continue
+
 postconditions:
   - id: result-swarm-quorum
     check: swarm.has_quorum(state.swarm)
@@ -148,3 +158,6 @@ postconditions:
   - id: result-overlay
     check: swarm.overlay_problem(state.swarm) == ""
     message: ${{ swarm.overlay_problem(state.swarm) }}
+  - id: containers-back
+    check: swarm.describe_lost_containers(state.swarm, vars.containers) == ""
+    message: ${{ swarm.describe_lost_containers(state.swarm, vars.containers) }}

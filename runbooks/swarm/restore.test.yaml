@@ -538,6 +538,20 @@ cases:
         node: node1, address: 10.0.0.1, unlock_key: false, age: 60 }
     expect: { verdict: safe, order: [unpack, dissolve, stop, extract, start] }
 
+  - name: a new swarm with a service is replaced if the backup is of its machine
+    world: worlds/one-manager.yaml
+    attest: []
+    set: &with_panel
+      <<: *anew
+      swarm.services: { panel: { mode: replicated, desired: 1, running: 1, spread: {} } }
+    expect: { verdict: safe, order: [unpack, dissolve, stop, extract, start] }
+
+  - name: a swarm with services stays if the backup is of another site
+    world: worlds/one-manager.yaml
+    attest: []
+    set: { <<: *with_panel, backup.address: 10.9.0.1 }
+    expect: { verdict: refused, message: first remove its services }
+
   - name: if it does not end, its engine keeps running
     world: worlds/one-manager.yaml
     attest: []
@@ -550,3 +564,15 @@ cases:
     attest: []
     set: { <<: *anew, swarm.cluster.id: old }
     expect: { verdict: refused, message: has its quorum }
+
+  - name: a standalone container is brought back
+    set: &with_proxy
+      swarm.engines.node1.standalone:
+        containers: [{ name: proxy, has_policy: true, networks: {} }]
+    expect: { order: [containers] }
+
+  - name: a standalone container that stays down is named
+    set: *with_proxy
+    happen: { containers: { swarm.engines.node1.standalone: null } }
+    fail: { containers: failed }
+    expect: { exit: 11, message: docker start proxy }

@@ -7,7 +7,7 @@ description: |
   the backup to an empty machine with the same engine version. It starts the engine and forces a new
   cluster there. Then new machines join in place of the other managers. The runbook keeps the
   existing swarm folder under another name. All changes that were made after the backup are lost.
-  A new swarm without services is replaced, and loses its secrets, configs and networks.
+  A new swarm that has taken the place of the old one ends, and the plan names what it loses.
   The machine can have a new name and a new address. The swarm then moves to this address, as in
   swarm/change-address: each node joins again, with its labels, and its tasks restart. This needs a
   root shell on one worker, or on a second empty machine.
@@ -89,6 +89,7 @@ state:
   backup: { probe: docker.archive, with: { file: "${{ inputs.file }}" } }
 
 vars:
+  containers: ${{ swarm.running_containers(state.swarm) }}
   new_swarm: ${{ swarm.replaceable_swarm(state.swarm, state.backup) }}
   new_address: ${{ swarm.address_after_restore(inputs.address, site.nodes[inputs.node]) or "" }}
   # The preconditions judge these inputs together, so that the first refusal lists all requirements.
@@ -116,18 +117,19 @@ preconditions:
     check: not swarm.has_quorum(state.swarm) or vars.new_swarm.leader ~= nil
     message: >-
       The swarm has its quorum, so there is nothing to restore. A restore would undo all changes
-      that were made after the backup.
+      that were made after the backup.${{ swarm.describe_other_swarm(state.swarm, state.backup) }}
     fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: no-refusal
-    check: count(swarm.refusing_managers(swarm.before_restore(state.swarm))) == 0
-    message: ${{ swarm.quorum_problem(swarm.before_restore(state.swarm)) }}.
+    check: >-
+      count(swarm.refusing_managers(swarm.before_restore(state.swarm, vars.new_swarm.id))) == 0
+    message: ${{ swarm.quorum_problem(swarm.before_restore(state.swarm, vars.new_swarm.id)) }}.
   - id: no-survivor
-    check: count(swarm.survivors(swarm.before_restore(state.swarm))) == 0
+    check: count(swarm.survivors(swarm.before_restore(state.swarm, vars.new_swarm.id))) == 0
     message: >-
       The state of a manager still exists on
-      ${{ table.concat(swarm.survivors(swarm.before_restore(state.swarm)), ', ') }}. This state is
-      probably newer than the backup.
-      ${{ swarm.quorum_problem(swarm.before_restore(state.swarm)) }}.
+      ${{ table.concat(swarm.survivors(swarm.before_restore(state.swarm, vars.new_swarm.id)),
+      ', ') }}. This state is probably newer than the backup.
+      ${{ swarm.quorum_problem(swarm.before_restore(state.swarm, vars.new_swarm.id)) }}.
     fix: ${{ swarm.repair_fix(state.swarm) }}
   # Each of these refusals lists all needs.
   - id: engine-answers
@@ -190,6 +192,7 @@ steps:
       node: ${{ inputs.node }}
       file: ${{ inputs.file }}
       made: ${{ state.backup.made }}
+      replaces: ${{ count(vars.new_swarm.services or {}) > 0 and vars.new_swarm.id or nil }}
       lose_tasks: ${{ not inputs.save_tasks or nil }}
       may_be_older: ${{ state.backup.manifest == false or nil }}
       key_file: ${{ inputs.key_file }}
@@ -200,12 +203,16 @@ steps:
 
   - id: dissolve
     title: End the new swarm of ${{ vars.new_swarm.leader }}, and keep a copy of its folder
+    note: >-
+      ${{ count(vars.new_swarm.services or {}) > 0
+      and "LOSES its services: " .. table.concat(vars.new_swarm.services, ", ") or nil }}
     if: vars.new_swarm.leader ~= nil
     uses: swarm.dissolve
     with:
       leader: ${{ vars.new_swarm.leader }}
       cluster_id: ${{ vars.new_swarm.id }}
       nodes: ${{ vars.new_swarm.nodes }}
+      services: ${{ count(vars.new_swarm.services or {}) > 0 and vars.new_swarm.services or nil }}
 
   - id: stop
     title: Stop the engine of ${{ inputs.node }}
@@ -228,6 +235,7 @@ steps:
       command: ${{ inputs.start_engine }}
       root: ${{ steps.stop.outputs.root }}
       restored: true
+      managers: ${{ state.backup.managers }}
       old_address: *old_address
       locked: ${{ state.backup.unlock_key }}
 
@@ -303,6 +311,13 @@ steps:
     uses: swarm.until_overlay_joined
     on_failure: continue
 
+  - id: containers
+    title: Bring back ${{ swarm.describe_containers(vars.containers) }}, if interrupted
+    if: count(vars.containers) > 0
+    uses: swarm.restore_containers
+    with: { before: "${{ vars.containers }}" }
+    on_failure: continue
+
 postconditions:
   - id: no-problem
     check: swarm.recovery_problem(state.swarm) == ""
@@ -323,3 +338,6 @@ postconditions:
   - id: overlay
     check: swarm.overlay_problem(state.swarm) == ""
     message: ${{ swarm.overlay_problem(state.swarm) }}
+  - id: containers-back
+    check: swarm.describe_lost_containers(state.swarm, vars.containers) == ""
+    message: ${{ swarm.describe_lost_containers(state.swarm, vars.containers) }}

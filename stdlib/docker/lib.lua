@@ -252,15 +252,20 @@ end
 
 -- Calls ctx.archive, which lists only the first 1,000 names of an archive. The function adds the path of docker-state.json to the names if the archive has this
 -- file at one of the paths in `state_files`. Raft data without its key counts as unreadable. `swarm_key` is the text of this key.
+-- `cluster_id` is the ID of the swarm, and `managers` the number of its managers, if the files show them.
 function lib.read_archive(ctx, file, renamed)
   local paths = renamed and list{ renamed .. "/docker-state.json" } or state_files
-  local key_files = map(paths, function(name)
-    return (string.gsub(name, "docker%-state%.json$", "certificates/swarm-node.key"))
-  end)
-  local a = ctx.archive(file, { members = list(table.move(key_files, 1, #key_files, #paths + 1, copy(paths))) })
+  local function beside(file_name) return map(paths, function(name) return (string.gsub(name, "docker%-state%.json$", file_name)) end) end
+  local wanted = { swarm_key = beside("certificates/swarm-node.key"), certificate = beside("certificates/swarm-node.crt"),
+                   peers = beside("state.json") }
+  local a = ctx.archive(file, { members = concat(paths, table.unpack(values(wanted))) })
+  for field, names in pairs(wanted) do
+    for _, name in ipairs(names) do a[field], a.members[name] = a[field] or a.members[name], nil end
+  end
   local other = not renamed and next(a.members) == nil and lib.find_renamed_swarm(a.names or {})
   if other then return lib.read_archive(ctx, file, (string.gsub(other, "^%./", ""))) end
-  for _, name in ipairs(key_files) do a.swarm_key, a.members[name] = a.swarm_key or a.members[name], nil end
+  local startup = library "swarm/startup"
+  a.cluster_id, a.managers = startup.read_cluster_id(a.certificate), a.peers and count(startup.parse_peers(a.peers))
   local prefix = string.match(tostring(a.first), "^%./") or ""
   local lacks_key = a.ok and lacks_swarm_key(a)
   for name in pairs(a.members) do a.names[#a.names + 1] = prefix .. name end

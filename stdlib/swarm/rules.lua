@@ -3,7 +3,7 @@
 local merge = library "merge"
 local rules = {}
 
--- Whether the step has ended a swarm without services (swarm.dissolve).
+-- Whether the step has ended a new swarm (swarm.dissolve).
 local function is_dissolved(state, before)
   return state.swarm.dissolved ~= nil and state.swarm.dissolved == before.swarm.leader
 end

@@ -82,6 +82,11 @@ function E.concat(...)
   end
   return r
 end
+function E.unique(t)
+  local r = E.list{}
+  for _, v in ipairs(t) do if not E.contains(r, v) then r[#r + 1] = v end end
+  return r
+end
 function E.trim(s) return s:match("^%s*(.-)%s*$") end
 function E.lines(s)
   local r = E.list{}

@@ -145,6 +145,7 @@ local function run(name, with, o)
     a.members = a.members or {}
     return a
   end
+  function ctx.stat() return nil, "no such file" end
   function ctx.temporary(path) got.removed[#got.removed + 1] = path end
   function docker.keep(_, _, _, manifest) got.manifest = manifest return o.kept ~= false, "why" end
   local ok, r = pcall(swarm[name].run, ctx, with)

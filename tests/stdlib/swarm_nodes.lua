@@ -115,7 +115,7 @@ test("a missing list of networks does not prove that an engine has removed its o
   local old = ok{ { Id = "n1", Name = "back", Scope = "swarm" } }
   local function waits(own, managers)
     local ctx = engines.world({ node1 = { ["/networks"] = managers }, node2 = { ["/networks"] = own } }, { "node1", "node2" })
-    return (pcall(E.library "swarm/old_networks".wait_for_removal, ctx, "node2", ctx.docker("node1")))
+    return (pcall(E.library "swarm/old_networks".remove, ctx, "node2", ctx.docker("node1"), "/d"))
   end
   same(true, waits(function(t) return t < 3 and old or ok{} end, old))
   same(true, waits(old, ok{}), "the network belongs to another swarm")

@@ -3,6 +3,7 @@
 # shellcheck disable=SC2086 # lists of IDs
 set -e
 . ./lib/machine.sh # include
+. quorate/disks.sh # include
 
 # The answer of a member is JSON, and a path can have any bytes.
 answer() { printf '{"rows": "%s"}\n' "$(base64 -w 0)"; }
@@ -63,9 +64,7 @@ print_all() {
   { list_rows needs; printf '%s\n' "$known" | cut -s -f 4; } | grep '^/' | sort -u | while IFS= read -r path; do
     print_path "$path"
   done
-  findmnt --fstab --list --noheadings --output TARGET 2>/dev/null | grep '^/.' | while IFS= read -r point; do
-    mountpoint -q "$point" || print_row unmounted "$point"
-  done
+  q_list_unmounted | while read -r _ _ point; do print_row unmounted "$point"; done
   [ ! -e "$home/switch" ] || print_row restoring
   # The time of this file is the latest end of the pause.
   [ -z "$(find "$home/backup/paused" -newermt now 2>/dev/null)" ] || print_row pausing

@@ -3,7 +3,7 @@
 local lib, places, project = library "app", library "app/places", library "app/project"
 local obstacles = {}
 
-local paths_script = [[
+local paths_script = library "common/disks.sh" .. [[
 for path; do
   state=missing
   [ ! -e "$path" ] || state=empty
@@ -12,7 +12,7 @@ for path; do
   printf 'path\t%s\t%s\t%s\n' "$path" "$(realpath -m "$path")" "$state"
 done
 findmnt -ln -o TARGET | sed 's/^/mounted\t/'
-findmnt --fstab -ln -o TARGET 2>/dev/null | sed -n 's,^/.,listed\t&,p'
+q_list_unmounted | while read -r _ file point; do printf 'unmounted\t%s\t%s\n' "$point" "$file"; done
 cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$4 == "0A" { sub(/:/, "\t", $2); print "listens\t" $2 }'
 ]]
 
@@ -61,10 +61,8 @@ end
 
 local function check_place(m, place, rows, others)
   local found, mounted = list{}, lib.column(rows, "mounted")
-  for _, point in ipairs(lib.column(rows, "listed")) do
-    if lib.is_within(place.target, string.match(point, "(.-)/*$")) and not contains(mounted, string.match(point, "(.-)/*$")) then
-      found[#found + 1] = "The disk " .. point .. " is not mounted. Mount it, or remove it from /etc/fstab."
-    end
+  for _, disk in ipairs(filter(rows.unmounted or list{}, function(row) return lib.is_within(place.target, row[1]) end)) do
+    found[#found + 1] = "The disk " .. disk[1] .. " is not mounted. Mount it, or remove it from " .. disk[2] .. "."
   end
   if not place.replace then return found end
   local inner = find(mounted, function(point) return point ~= place.target and lib.is_within(point, place.target) end)

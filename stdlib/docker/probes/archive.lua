@@ -27,6 +27,9 @@ return probe {
     format = text("tar, tar.gz, zip, openpgp or unknown"), encrypted = flag("the file is an OpenPGP message"),
     version = text("version of the product"), cluster_id = text("ID of the swarm that was backed up"), node = text("node that the backup was made on"),
     address = text("address of the node when the backup was made"), engine = text("version of the node's engine when the backup was made"),
+    engine_id = text("ID of the node's engine"),
+    services = { type = "list", of = text("name"), description = "the services of the swarm, if the manifest lists them" },
+    managers = { type = "integer", description = "number of the managers that the node has listed" },
     data_path_addr = text("the node's separate address for container traffic, if it had one"),
     replica = text("ID of the replica of DTR that was backed up"),
     http_port = { type = "integer", description = "published HTTP port of this replica" },
@@ -55,10 +58,11 @@ return probe {
     local m = manifest(ctx, with.file)
     if m then
       r.manifest, r.kind, r.version, r.cluster_id, r.node, r.address = true, m.kind or r.kind, m.version or r.version, m.cluster_id, m.node, m.address
-      r.engine, r.unlock_key = m.engine, m.autolock == true
+      r.engine, r.unlock_key, r.engine_id, r.services = m.engine, m.autolock == true, m.engine_id, m.services
       r.replica, r.http_port, r.https_port = m.replica, m.http_port, m.https_port
       if type(m.created) == "number" then r.made, r.age = m.created, math.max(0, (ctx.now() - m.created) / 1000) end
     end
+    r.cluster_id, r.managers = a.cluster_id or r.cluster_id, a.managers
     local function read_setting(name) return string.match(values(a.members)[1] or "", '"' .. name .. '"%s*:%s*"([^"]+)"') end
     r.data_path_addr = read_setting("DataPathAddr")
     r.address = r.address or library "common/address".host(read_setting("AdvertiseAddr") or read_setting("LocalAddr"))

@@ -9,7 +9,15 @@ local function read_manifest(ctx, file)
   local text = ctx.text(file .. ".json", 65536) or ""
   local function field(name) return string.match(text, '"' .. name .. '":%s*"?([%w_-]+)') end
   if not field("sha256") then return {} end
-  return { sha256 = field("sha256"), kind = field("kind"), cluster_id = field("cluster_id"), created = math.tointeger(tonumber(field("created") or "")) }
+  local function word(name) return string.match(text, '"' .. name .. '":%s*"([^"]+)"') end
+  local names, services = string.match(text, '"services":%s*(%b[])'), nil
+  if names then
+    services = list{}
+    for name in string.gmatch(names, '"([^"]*)"') do services[#services + 1] = name end
+  end
+  return { sha256 = field("sha256"), kind = field("kind"), cluster_id = field("cluster_id"), node = word("node"),
+           address = word("address"), engine_id = word("engine_id"), services = services,
+           made = math.tointeger(tonumber(field("created") or "")) }
 end
 
 local function may_be_backup(name, names)
@@ -30,8 +38,8 @@ local function collect(ctx, folder, depth, files, doubts)
     elseif st.kind == "directory" and depth > 0 and name ~= "lost+found" then
       collect(ctx, path, depth - 1, files, doubts)
     elseif st.kind == "file" and may_be_backup(name, has) then
-      local m = read_manifest(ctx, path)
-      files[#files + 1] = { file = path, made = m.created or st.modified, kind = m.kind, cluster_id = m.cluster_id, sha256 = m.sha256 }
+      local f = read_manifest(ctx, path)
+      f.file, f.made, files[#files + 1] = path, f.made or st.modified, f
     end
   end
 end
@@ -47,7 +55,7 @@ local function check(ctx, f, doubts)
   elseif f.sha256 and ctx.sha256(f.file) ~= f.sha256 then
     f.problem = f.file .. " does not match the checksum in its manifest"
   else
-    f.kind, f.readable = f.kind or lib.backup_kind(a), true
+    f.kind, f.readable, f.cluster_id = f.kind or lib.backup_kind(a), true, f.cluster_id or a.cluster_id
   end
 end
 
@@ -61,7 +69,9 @@ return probe {
     folder = text("the folder"), days = { type = "integer", description = "maximum age in days; the probe did not read older backups" },
     doubts = { type = "list", of = text("reason"), description = "why the folder could have more backups" },
     files = { type = "list", description = "the files that were read, and the newest older backup of each kind; the newest file is first", of = { type = "map", keys = {
-      file = text("path"), kind = text("swarm, ucp or dtr, if it is known"), cluster_id = text("ID of the swarm, from the manifest"),
+      file = text("path"), kind = text("swarm, ucp or dtr, if it is known"), cluster_id = text("ID of the swarm"),
+      node = text("node that the backup was made on"), address = text("its address"), engine_id = text("ID of its engine"),
+      services = { type = "list", of = text("name"), description = "the services of the swarm, if the manifest lists them" },
       made = { type = "integer", description = "time of the backup, in ms since 1970. Without a manifest, this is the time of the last change of the file" },
       readable = { type = "boolean", description = "the file was read to its end" }, problem = text("why the file cannot be used") } } } } },
   run = function(ctx, with)

@@ -3,7 +3,7 @@
 -- The restore of an autolocked swarm also needs the unlock key (https://docs.docker.com/engine/swarm/admin_guide/).
 -- Store this key separately (docker swarm unlock-key -q). quorate reads the whole new archive before it replaces the old backup.
 
-local docker, control = library "docker", library "swarm/engine_control"
+local docker, control, former_backup = library "docker", library "swarm/engine_control", library "swarm/former_backup"
 
 return action {
   summary  = "Pack a node's swarm folder into a file on this machine; the engine must be stopped",
@@ -15,8 +15,10 @@ return action {
                engine = { type = "string", required = true, description = "version of the node's engine" },
                address = { type = "string", required = true, description = "address of the node in the swarm" },
                cluster_id = { type = "string", default = "", description = "ID of the swarm" },
+               origin = { type = "map", default = {}, description = "more facts for the manifest, from swarm.backup_origin" },
                autolock = { type = "boolean", default = false, description = "whether the unlock key is needed for a restore" } },
-  outputs  = { file = { type = "path", description = "path of the archive" } },
+  outputs  = { file = { type = "path", description = "path of the archive" },
+               kept = { type = "string", description = "names the former file, if it was not a backup of this swarm" } },
   changes  = list{},
   on_unknown = "again",
   settle   = "1s",
@@ -24,7 +26,7 @@ return action {
   effect = function(state, with)
     local e = state.swarm and state.swarm.engines[with.node]
     if e and e.answers then return false, "the engine of this node still runs" end
-    return { file = with.file }
+    return { file = with.file, kept = "" }
   end,
 
   outcomes = {
@@ -63,10 +65,15 @@ return action {
       return ctx.fail(node .. ": its engine " .. ((state == "runs" or now == "fired") and "was" or "may have been") .. " started while its folder was packed (" ..
         tostring(why or now == "fired" and "by the timer, because quorate did not renew it in time" or "quorate could not read the state of its timer") .. "). The archive was deleted, and " .. with.file .. " was not changed")
     end
-    local kept
-    kept, why = docker.keep(ctx, part, with.file, { kind = "swarm", version = with.engine, engine = with.engine, node = node, address = with.address,
-      cluster_id = with.cluster_id, autolock = with.autolock, created = ctx.now() }, made.sha256)
-    if not kept then return ctx.fail("quorate wrote the archive, but could not save it as " .. with.file .. ": " .. tostring(why)) end
-    return { file = with.file }
+    local cluster_id = with.cluster_id ~= "" and with.cluster_id or docker.read_archive(ctx, part).cluster_id or ""
+    local former, problem = former_backup.keep(ctx, with.file, cluster_id)
+    if not former then return ctx.fail(with.file .. " is not a backup of this swarm, and quorate could not rename it: " .. problem) end
+    if former ~= "" then ctx.log("quorate keeps " .. former) end
+    local origin, is_saved = with.origin or {}, nil
+    is_saved, why = docker.keep(ctx, part, with.file, {
+      kind = "swarm", version = with.engine, engine = with.engine, node = node, address = with.address, cluster_id = cluster_id,
+      autolock = with.autolock, created = ctx.now(), engine_id = origin.engine_id, services = origin.services }, made.sha256)
+    if not is_saved then return ctx.fail("quorate wrote the archive, but could not save it as " .. with.file .. ": " .. tostring(why)) end
+    return { file = with.file, kept = former }
   end,
 }

@@ -1,4 +1,4 @@
--- End a swarm that has no services: POST /swarm/leave?force=true on each of its machines.
+-- End a swarm that has taken the place of another: POST /swarm/leave?force=true on each of its machines.
 
 local folder_copy, last_probe = library "swarm/folder_copy", library "swarm/last_probe"
 local objects, text, unused = library "swarm/objects", library "common/text", library "swarm/unused"
@@ -9,30 +9,37 @@ local function read_objects(ctx, leader) return objects.list_all(ctx, leader, ct
 local function prepare(ctx, with)
   local e, ids = swarm.read_engine(ctx, with.leader), {}
   if e.cluster_id ~= with.cluster_id then return ctx.fail(with.leader .. " does not lead the swarm of the plan any more") end
-  if #read_objects(ctx, with.leader).services > 0 then return ctx.fail("The swarm has services now, so it stays") end
+  local new = filter(read_objects(ctx, with.leader).services, function(service)
+    return not contains(with.services or {}, service.Spec.Name)
+  end)
+  if new[1] then return ctx.fail("The swarm has the service " .. new[1].Spec.Name .. " now, which the plan lacks. So it stays") end
   for _, name in ipairs(with.nodes) do ids[name] = (last_probe.engine(name) or {}).node_id end
   local saved, problem = folder_copy.make(ctx, with.leader, e.root_dir)
   return { saved = saved or ctx.fail(problem), ids = ids }
 end
 
 return action {
-  summary  = "End a swarm that has no services, and keep a copy of its folder",
+  summary  = "End a swarm that has only the named services, and keep a copy of its folder",
   describe = "end the swarm of ${leader}",
   timeout  = "10m",
   inputs   = { leader = { type = "node", required = true, description = "the leader of the swarm" },
                cluster_id = { type = "string", required = true, description = "ID of the swarm" },
+               services = { type = "list", items = "string", description = "the services that it may lose" },
                nodes = { type = "list", items = "node", required = true, description = "its machines, with the leader last" } },
   outputs  = { saved = { type = "string", description = "path of the copy" } },
   changes  = { "swarm" },
   targets  = { "leader" },
-  destroys = "the new swarm with its secrets, configs and networks",
+  destroys = "the new swarm with its services, secrets, configs and networks",
   leaves   = "on ${leader}: ${saved}, the folder of the replaced swarm. It contains keys",
   on_unknown = "again",
   membership = "swarm",
 
   effect = function(state, with)
     local s = state.swarm
-    if swarm.has_quorum(s) and not unused.is_unused(s) then return false, "the swarm has services" end
+    local function is_named(_, name) return contains(with.services or {}, name) end
+    if swarm.has_quorum(s) and not (unused.is_single(s) and all(s.services, is_named)) then
+      return false, "the swarm has other services"
+    end
     if not all(with.nodes, function(name) return s.engines[name].answers end) then return false, "an engine does not answer" end
     unused.dissolve(s, with.nodes)
   end,
@@ -46,9 +53,12 @@ return action {
       parts[#parts + 1] = names[1] and "the " .. kind .. text.plural(#names, " ", "s ") .. text.few_names(names)
     end
     local others = filter(with.nodes, function(name) return name ~= with.leader end)
-    return { text = list{ parts[1] and "It has " .. table.concat(parts, ", and ") .. "." or "It is empty.",
-                          others[1] and text.few_names(others) .. " must then join again. Until then, services without a " ..
-                            "constraint can start on other nodes, WITHOUT their local volumes." },
+    local sentences = list{ parts[1] and "It has " .. table.concat(parts, ", and ") .. "." }
+    if not parts[1] and #(with.services or {}) == 0 then sentences[1] = "It is empty." end
+    sentences[#sentences + 1] = library "swarm/task_data".describe_volumes_of_services(ctx, with.services or list{})
+    sentences[#sentences + 1] = others[1] and text.few_names(others) .. " must then join again. Until then, services without " ..
+      "a constraint can start on other nodes, WITHOUT their local volumes."
+    return { text = text.preview(sentences),
              missing = e.swarm_dir ~= "present" and "quorate needs a root shell on " .. with.leader .. " for a copy" or
                folder_copy.lack_of_room(ctx, with.leader, e.root_dir) }
   end,

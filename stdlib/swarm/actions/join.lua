@@ -4,6 +4,7 @@
 
 local address, merge, moves = library "common/address", library "merge", library "swarm/moves"
 local arrival, join_needs, places = library "swarm/arrival", library "swarm/join_needs", library "swarm/places"
+local old_networks = library "swarm/old_networks"
 
 -- Members of Raft, by ID.
 local function voters(s)
@@ -115,7 +116,7 @@ end
 return action {
   summary  = "Make an engine join the swarm as a manager or a worker",
   describe = "join ${node} as a ${role}",
-  timeout  = "6m",
+  timeout  = "12m",
   inputs   = { node = { type = "node", required = true, description = "node that joins" },
                role = { type = "string", enum = { "manager", "worker" }, default = "manager", description = "role of the node" },
                labels = { type = "map", default = {}, description =
@@ -161,6 +162,7 @@ return action {
     if join_needs.clone_problem(old) then return false, join_needs.clone_problem(old) end
     local s = state.swarm
     local id, e = lib.future_id(with.node), s.engines[with.node]
+    with = places.with_address(with, places.all(old)[with.node], old.engines[with.node])
     s.address_problem = e.machine and join_needs.address_problem(old.engines, with) or nil
     member(s, e, with, id, "ready")
     arrival.predict(s, old, with, id)
@@ -255,7 +257,7 @@ return action {
 
   preview = function(ctx, with)
     local r = join_needs.preview(ctx, with)
-    r.text = library "common/text".preview(concat(r.text or list{}, arrival.describe(with)))
+    r.text = library "common/text".preview(concat(r.text or list{}, arrival.describe(with), old_networks.describe(ctx, with)))
     return r
   end,
 
@@ -275,6 +277,8 @@ return action {
         suggest{ runbook = "swarm/reset-node", inputs = { nodes = node } })
     end
     local via, engine, nodes, leader = lib.spokesman(ctx, node)
+    local place = places.newest((places.list_configs(engine, node)))
+    with = places.with_address(with, place, library "swarm/last_probe".engine(node))
     local addr = with.advertise_addr or ctx.nodes[node].address
     local remotes, port = list{}, "2377"
     for _, n in ipairs(nodes) do
@@ -305,10 +309,10 @@ return action {
     end
     local problem = join_needs.check(ctx, with, via, nodes)
     if problem then return ctx.fail(problem) end
-    library "swarm/old_networks".wait_for_removal(ctx, node, engine)
+    old_networks.remove(ctx, node, engine, answer.body.DockerRootDir)
     local tokens = engine:get("/swarm", { timeout = 20 })
     if not tokens.ok then return lib.fail(ctx, via, "GET /swarm", tokens) end
-    with = places.complete(with, places.newest((places.list_configs(engine, node))))
+    with = places.complete(with, place)
     if (ctx.run.attempt or 1) > 1 then remove_unfinished_record(ctx, with, via, answer.body.Name, addr) end
     local function clean_up()
       local is_inactive = take_back(ctx, node, true)

@@ -5,6 +5,7 @@ local identity, merge = library "swarm/identity", library "merge"
 local folder_copy, join_needs = library "swarm/folder_copy", library "swarm/join_needs"
 local last_probe, places, task_data = library "swarm/last_probe", library "swarm/places", library "swarm/task_data"
 local placement, saved_tasks, text = library "swarm/placement", library "swarm/saved_tasks", library "common/text"
+local waiting_data = library "swarm/waiting_data"
 
 -- Whether the engine can leave in this state. The engine must answer, and must not be locked, unless the step allows this. If the engine is in a swarm, it must have the expected node ID.
 -- If the engine is a manager, at least one other manager must report a leader, and all reported leaders must be the same. With `replaced_by`, a manager must
@@ -51,7 +52,8 @@ local leave = merge.effect_in_one(function(state, with)
   if e.local_state == "inactive" then return { node_id = with.node_id or "", addresses = {}, saved = "", kept = "" } end
   local is_copied = with.copy and e.control and e.swarm_dir == "present"
   local record = with.rejoin and not with.rejoin.via and s.nodes[id or ""]
-  if record then places.predict(s, with.node, places.for_rejoin(id, record, with.rejoin)) end
+  local place = record and waiting_data.add_holds(s, with.node, places.for_rejoin(id, record, with.rejoin))
+  if place then places.predict(s, with.node, place) end
   local votes = id and s.managers[id] ~= nil
   if votes and with.survivor then
     local m = s.managers[id]
@@ -98,12 +100,14 @@ end
 
 -- Stores the place of the node `id` in the swarm that the node will join. If neither the step nor a record has its labels,
 -- swarm.remove_node stores the place.
-local function keep_place(ctx, with, id)
+local function keep_place(ctx, with, id, info)
   local _, engine, nodes = lib.spokesman(merge.ctx_of_one(ctx, with.rejoin.via, with.node), with.node)
   local record = find(nodes, function(n) return n.ID == id end)
   if not record and not with.rejoin.labels then return end
   local settings = record and places.read_record(record) or { role = "manager" }
-  places.store(ctx, engine, with.node, places.for_rejoin(id, settings, with.rejoin))
+  local place = places.for_rejoin(id, settings, with.rejoin)
+  place.alive_at, place.has_left = swarm.parse_time(info.SystemTime), true
+  places.store(ctx, engine, with.node, waiting_data.add_holds(last_probe.get() or { nodes = {} }, with.node, place))
 end
 
 -- The services of the swarm that remains after this step, or nil if no manager lists them.
@@ -128,6 +132,8 @@ local function describe_tasks(ctx, with, e)
     r[#r + 1] = bound and bound .. "."
   end
   r[#r + 1] = task_data.describe_volumes(tasks)
+  local attached = map(filter((seen(e, "standalone") or {}).containers or list{}, function(c) return next(c.networks) end), "name")
+  r[#r + 1] = attached[1] and "Takes the overlay networks from " .. text.few_names(attached) .. "."
   return r
 end
 
@@ -140,7 +146,8 @@ local function save_unknown_tasks(ctx, with, id)
   local unknown = tasks and task_data.find_unknown(tasks, services or {}) or false
   local replicas = unknown and unknown[1] and saved_tasks.find_replicas(task_data.read_members(ctx))
   local runbook = with.via and "swarm/merge" or "swarm/reset-node"
-  return saved_tasks.save(ctx, with.node, unknown, replicas, "run " .. runbook .. " with --input save_tasks=false")
+  local is_only_copy = not with.via and contains(swarm.abandoned_workers(last_probe.get()), with.node)
+  return saved_tasks.save(ctx, with.node, unknown, replicas, "run " .. runbook .. " with --input save_tasks=false", is_only_copy)
 end
 
 return action {
@@ -242,7 +249,7 @@ return action {
     end
     local saved = prepare(site_ctx, with, answer.body)
     local kept = save_unknown_tasks(site_ctx, with, own)
-    if with.rejoin then keep_place(site_ctx, with, own) end
+    if with.rejoin then keep_place(site_ctx, with, own, answer.body) end
     if with.survivor then
       local manager = swarm.ask_engine(ctx, with.survivor)
       if with.survivor == node or not manager.control then

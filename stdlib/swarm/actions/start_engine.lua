@@ -19,6 +19,7 @@ return action {
                locked = { type = "boolean", default = false, description = "the swarm is autolocked" },
                unlock = { type = "boolean", default = true, description = "false if a later step unlocks the only manager" },
                old_address = { type = "address", description = "the address in the backup, if the node has another one" },
+               managers = { type = "integer", description = "with `restored`: the number of managers in the backup, if it is known" },
                restored = { type = "boolean", default = false, description = "the swarm folder comes from a backup, so the swarm has no leader yet" } },
   changes  = { "swarm" },
   on_unknown = "check",

@@ -47,7 +47,8 @@ local function describe_volumes(ctx, node)
   local got = library "swarm/last_probe".engine(node) and ctx.docker(node):get("/volumes", { timeout = 10 }) or {}
   local names = got.ok and filter(map(got.body.Volumes or list{}, "Name"), task_data.is_named)
   local present = names and ", and " .. node .. " has " .. (names[1] and text.few_names(sorted(names)) or "none") or ""
-  return "The backup has no volumes" .. present .. ". First restore missing ones of the old manager, or services start EMPTY."
+  return "The backup has no volumes" .. present .. ". First restore the missing volumes and folders of the old manager, or " ..
+    "services start EMPTY."
 end
 
 return action {
@@ -61,6 +62,7 @@ return action {
                key_file = { type = "path", exists = true, description = "file with the unlock key, which must fit the backup" },
                made = { type = "number", description = "time of the backup in ms since 1970. The plan names newer tasks" },
                may_be_older = { type = "boolean", description = "`made` is only the time of the file, so all tasks are saved" },
+               replaces = { type = "string", description = "ID of a swarm with services that swarm.dissolve will end" },
                lose_tasks = { type = "boolean", description = "do not save the tasks that the backup may lack" },
                root = { type = "string", required = true, description = "DockerRootDir of the node's engine" } },
   outputs  = { kept = { type = "string", description = "a line for each folder with saved tasks" } },
@@ -71,7 +73,9 @@ return action {
   on_unknown = "again",
   membership = "swarm",
 
-  attests = function(state, with) return control.attests({ swarm = library "swarm/unused".without(state.swarm) }, with) end,
+  attests = function(state, with)
+    return control.attests({ swarm = library "swarm/unused".without(state.swarm, with.replaces) }, with)
+  end,
   effect = function() return { kept = "" } end,
 
   preview = function(ctx, with)

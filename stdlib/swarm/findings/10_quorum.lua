@@ -121,6 +121,13 @@ local function with_unlocking(found, s)
   return found
 end
 
+-- Only a world file lists services without a leader.
+local function describe_effect(s)
+  local has_tasks = any(s.engines, function(e) return e.runs_tasks or seen(e, "tasks") end) or
+    any(seen(s, "services") or {}, function(service) return (service.running or 0) > 0 end)
+  return (has_tasks and "Running services continue, but nothing" or "Nothing") .. " can be started, moved or changed"
+end
+
 findings.no_quorum = finding {
   summary = "The swarm has lost its quorum",
   causes = {
@@ -140,8 +147,7 @@ findings.no_quorum = finding {
     local available = q.answering .. " of " .. q.voters .. plural(q.voters, " manager", " managers") .. plural(q.answering, " is", " are") .. " available"
     local found = { what = q.answering >= q.needed and "The managers run, but do not reach each other, so the swarm has no quorum" or
                            "The swarm has no quorum: " .. available .. ", " .. q.needed .. plural(q.needed, " is", " are") .. " needed",
-                    evidence = list{ swarm.describe_managers(s), tostring(q.why),
-                                     "Running services continue, but nothing can be started, moved or changed" } }
+                    evidence = list{ swarm.describe_managers(s), tostring(q.why), describe_effect(s) } }
     if next(s.clones or {}) ~= nil then return list{ found } end -- the finding swarm.clones gives the advice
     if #trouble.list_needed_managers(s) > 0 then return list{ found } end -- and here swarm.engine_failing
     if leaderless.has_no_manager(s) then return with_restore(found, state, now) end

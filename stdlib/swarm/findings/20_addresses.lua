@@ -102,6 +102,17 @@ findings.workers_after_move = func {
   end,
 }
 
+-- After a move to another network, the site file can still have the old address of the machine.
+findings.address_after_move = func {
+  summary = "address_after_move(swarm, item) → the address with which this item of stranded_workers joins again, or nil for " ..
+    "its address in the site",
+  call = function(s, item)
+    local e = s.engines[item.name] or {}
+    local recorded = (((e.leftovers or {}).forwarding or {})[item.name] or {}).new
+    return item.address or recorded ~= e.site_address and recorded or nil
+  end,
+}
+
 findings.should_pause_manager = func {
   summary = "should_pause_manager(swarm, substitute) → whether the active leader is the only node that could take the tasks " ..
     "of the substitute while it joins again",

@@ -100,6 +100,7 @@ findings.overlay_split = finding {
     "A manager has started alone, and the other engines still look for former managers.",
     "An engine could not create the ingress network, for example because of an old VXLAN interface.",
     "The network below the machines drops VXLAN packets.",
+    "The checksum offload of a network card damages TCP inside VXLAN, while a ping works.",
   },
   remedy = "Open all these ports between all nodes. If they are open, restart the engine of one missing node.",
   severity = "fault",

@@ -48,9 +48,10 @@ findings.volume_warning = func {
 }
 
 findings.data_missing = finding {
-  summary = "A machine has joined without the volumes of its services",
+  summary = "A machine has joined without the data of its services",
   causes = { "The machine has a new disk. quorate holds back the label or the constraint that would start a service empty." },
-  remedy = "Restore the volume on this machine. Then set the label or the constraint with the printed command.",
+  remedy = "Restore the volume or the folder on this machine. Then set the label or the constraint with the printed command. " ..
+    "quorate never does this by itself, because any task can create a volume.",
   severity = "fault",
   is_outage = false,
   needs = { "swarm" },
@@ -58,7 +59,8 @@ findings.data_missing = finding {
     local waiting_data = library "swarm/waiting_data"
     return map(take(waiting_data.list_held(state.swarm), most), function(held)
       local who = held.services[1] and text.few_names(held.services) or "A label"
-      return { what = who .. " must wait for data on " .. held.name, evidence = list{ held.text },
+      local way_out = held.labels and "If " .. held.name .. " does not need this label any more, set it to another value"
+      return { what = who .. " must wait for data on " .. held.name, evidence = list{ held.text, way_out },
                advice = waiting_data.advise(held), is_lasting = true }
     end)
   end,

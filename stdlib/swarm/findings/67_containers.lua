@@ -1,4 +1,4 @@
--- The finding about standalone containers, and the function of swarm/start-containers.
+-- The finding about standalone containers, and the functions with which runbooks start them.
 
 local settling, text = library "swarm/settling", library "common/text"
 local m = {}
@@ -20,6 +20,38 @@ m.startable_containers = func {
   summary = "startable_containers(swarm) → the containers that have missed their overlay network, as {name, on, container}",
   call = function(s)
     return map(list_failed(s, can_start), function(c) return { name = c.name, on = c.node, container = c.id } end)
+  end,
+}
+
+m.running_containers = func {
+  summary = "running_containers(swarm[, names]) → the standalone containers of these engines or of all, for " ..
+    "swarm.restore_containers",
+  call = function(s, names)
+    return map(s.engines, function(e, name) return (not names or contains(names, name)) and seen(e, "standalone") or nil end)
+  end,
+}
+
+m.describe_lost_containers = func {
+  summary = "describe_lost_containers(swarm, containers) → which containers of a result of running_containers are down or " ..
+    "lack a network, or \"\"",
+  call = function(s, before)
+    local r = list{}
+    for node, own in pairs(before) do
+      local e = s.engines[node] or {}
+      if e.answers then r = concat(r, library "swarm/running".list_lost(node, own, e)) end
+    end
+    return table.concat(r, "\n")
+  end,
+}
+
+m.describe_containers = func {
+  summary = "describe_containers(containers) → a result of running_containers, as a text such as \"proxy on node1\"",
+  call = function(before)
+    local names = list{}
+    for node, own in pairs(before) do
+      for _, container in ipairs(own.containers) do names[#names + 1] = container.name .. " on " .. node end
+    end
+    return text.few_names(names)
   end,
 }
 

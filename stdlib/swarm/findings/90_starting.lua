@@ -40,8 +40,12 @@ m.doubt_about_starting = func {
 }
 
 m.cheaper_start = func {
-  summary = "cheaper_start(swarm) → a warning for a force or a restore if stopped managers still have their state, or \"\"",
+  summary = "cheaper_start(swarm) → a warning for a force or a restore if managers may still have their state, or \"\"",
   call = function(s)
+    local names = not swarm.has_quorum(s) and library "swarm/data_root".list_missing_managers(s) or list{}
+    if names[1] then
+      return "The state of " .. text.few_names(names) .. " can be intact, so try this first. " .. startup.danger(s, names[1]) .. "."
+    end
     if not startup.replaces_recovery(library "swarm/unused".without(s)) then return "" end
     return "Managers that do not run still have their state. Starting them loses nothing. To see how: " .. suggest("diagnose")
   end,
@@ -111,7 +115,7 @@ m.after_start = func {
         predict_empty(s, e, u)
       elseif may_start then
         e.answers, e.local_state, e.node_id, e.swarm_dir, e.root_dir = true, "active", u.node_id, "present", u.root
-        e.why, e.closed, e.error, e.startup, ids[name] = nil, nil, nil, nil, u.node_id
+        e.why, e.closed, e.error, e.startup, e.is_folder_unused, ids[name] = nil, nil, nil, nil, nil, u.node_id
         if u.role == "manager" then predict_manager(s, name, e, u) end
         e.members = map(s.managers, "addr")
       end
@@ -157,7 +161,7 @@ local function describe(s, names)
     evidence[#evidence + 1] = u.fatal and "journalctl -u docker on " .. name .. ": " .. u.fatal
     evidence[#evidence + 1] = u.fatal and u.changed and u.changed .. " on " .. name .. " has changed since this error"
     evidence[#evidence + 1] = e.local_state == "inactive" and name .. " is in no swarm, but " .. u.root .. "/swarm has the " ..
-      "state of a manager. A restart loads it. Do NOT run docker swarm init or join there, because they delete it" or nil
+      "state of a " .. u.role .. ". A restart loads it. Do NOT run docker swarm init or join there, because they delete it" or nil
     for _, file in ipairs(u.damaged) do
       evidence[#evidence + 1] = u.root .. "/swarm/" .. file .. " on " .. name .. " is damaged. It can be rebuilt"
     end

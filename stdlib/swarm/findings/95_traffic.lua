@@ -74,6 +74,36 @@ findings.firewall_rules = finding {
   end,
 }
 
+-- → a finding, or nil. Without published ports, the containers only cannot reach other networks.
+local function find_forwarding_off(s)
+  local names = firewall.list_engines(s, "forwarding_off")
+  local with_ports = filter(names, function(name)
+    return s.engines[name].firewall.forwarding_off.has_mesh or s.engines[name].has_host_ports
+  end)
+  if #names == 0 then return nil end
+  local evidence = map(take(names, 5), function(name)
+    local file = s.engines[name].firewall.forwarding_off.file
+    return name .. " has net.ipv4.ip_forward = 0" .. (file and ", also in " .. file or "")
+  end)
+  return { severity = #with_ports == 0 and "warning" or nil, evidence = evidence,
+           what = with_ports[1] and "Published ports do not work on " .. names_text(with_ports) or
+             "Containers on " .. names_text(names) .. " cannot reach other networks",
+           advice = "Run on " .. names_text(names) .. ": sysctl -w net.ipv4.ip_forward=1. Also correct the file or the " ..
+             "program that has set it to 0" }
+end
+
+findings.forwarding_off = finding {
+  summary = "A machine does not forward IP packets, so its published ports do not work",
+  see = { "https://github.com/moby/moby/issues/47966" },
+  causes = { "A hardening tool or a reload of sysctl has set net.ipv4.ip_forward to 0. An engine sets it only at its start." },
+  remedy = "Run sysctl -w net.ipv4.ip_forward=1, and correct the file that sets it. The engine needs no restart.",
+  severity = "fault",
+  is_cause = true,
+  is_outage = false,
+  needs = { "swarm" },
+  when = function(state) return list{ has_one_leader(state.swarm) and find_forwarding_off(state.swarm) or nil } end,
+}
+
 findings.overlay_mtu = finding {
   summary = "Overlay networks lose large packets",
   description = "With a root shell, quorate sends a ping of the network's full size between tasks on different nodes.",
@@ -87,9 +117,11 @@ findings.overlay_mtu = finding {
 }
 
 findings.rules_problem = func {
-  summary = "rules_problem(swarm) → which nodes lack Docker's rules in iptables, or \"\"",
+  summary = "rules_problem(swarm) → which nodes lack Docker's rules in iptables or forward no packets, or \"\"",
   call = function(s)
     local found = has_one_leader(s) and (find_lost_rules(s) or find_late_ports(s))
+    local off = not found and has_one_leader(s) and find_forwarding_off(s)
+    if off and not off.severity then return off.what .. ". " .. off.evidence[1] .. ". " .. off.advice .. "." end
     return found and found.what .. ". " .. found.evidence[1] .. ". To see the repair: " .. suggest("diagnose") or ""
   end,
 }

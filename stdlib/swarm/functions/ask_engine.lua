@@ -66,7 +66,7 @@ internal.ask_engine = func {
     if its.Cluster and (its.Cluster.ID or "") ~= "" then e.cluster_id = its.Cluster.ID end
     for _, m in ipairs(its.RemoteManagers or {}) do e.members[m.NodeID] = m.Addr end
     e.address = address.host(its.NodeAddr) or node.address
-    e.host, e.version, e.root_dir = info.Name, info.ServerVersion, info.DockerRootDir
+    e.host, e.version, e.root_dir, e.engine_id = info.Name, info.ServerVersion, info.DockerRootDir, info.ID
     e.facts = e.local_state == "inactive" and library "swarm/placement".read_facts(info) or nil
     -- The engine may read its clock at any time between the request and the answer. So quorate compares the clocks only if the answer came quickly.
     local theirs, took = swarm.parse_time(info.SystemTime), answered - sent

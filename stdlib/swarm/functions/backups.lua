@@ -3,21 +3,44 @@
 local address = library "common/address"
 local functions = {}
 
+-- What the stop of each node costs, by its ID: { tasks, with_data, can_lose_data }
+local function survey_tasks(s)
+  local r = {}
+  for _, service in pairs(seen(s, "services") or {}) do
+    for id, n in pairs(service.spread or {}) do
+      r[id] = r[id] or { tasks = 0, with_data = 0 }
+      r[id].tasks, r[id].with_data = r[id].tasks + n, r[id].with_data + (service.has_data and n or 0)
+      r[id].can_lose_data = r[id].can_lose_data or (service.movable_volumes or {}).can_move
+    end
+  end
+  return r
+end
+
 functions.best_backup_node = func {
   public = true,
-  summary = "best_backup_node(swarm) → name of a manager that answers, if possible not the leader. If no manager answers, the result is the name of any node",
+  summary = "best_backup_node(swarm) → name of a manager that answers, if possible not the leader, without local data, and " ..
+    "with the fewest tasks. If no manager answers, the result is the name of any node",
   call = function(s)
-    local leads
-    for _, id in ipairs(keys(s.managers)) do
-      local m = s.managers[id]
-      local e = m.name and s.engines[m.name]
-      if e and e.answers and e.node_id == id and e.control then
-        if id ~= s.leader then return m.name end
-        leads = m.name
-      end
-    end
-    return leads or keys(s.engines)[1]
+    local costs = survey_tasks(s)
+    local ids = filter(keys(s.managers), function(id)
+      local e = s.engines[s.managers[id].name or ""]
+      return e and e.answers and e.node_id == id and e.control
+    end)
+    local best = sorted(ids, function(id)
+      local name, cost = s.managers[id].name, costs[id] or { tasks = 0, with_data = 0 }
+      local e = s.engines[name]
+      local may_fail = e.swarm_dir == "unknown" or library "swarm/startup".stop_refusal(name, e)
+      local containers = #(seen(e, "standalone") or { containers = {} }).containers
+      return string.format("%d %d %d %09d %09d %s", id == s.leader and 1 or 0, may_fail and 1 or 0, cost.can_lose_data and 1 or 0,
+                           cost.with_data, cost.tasks + containers, id)
+    end)[1]
+    return best and s.managers[best].name or keys(s.engines)[1]
   end,
+}
+
+functions.backup_origin = func {
+  summary = "backup_origin(swarm, name) → the facts by which quorate recognizes a backup of this swarm after its loss",
+  call = library "swarm/replacement".describe_origin,
 }
 
 -- What to do if swarm/backup refuses a manager.

@@ -68,6 +68,7 @@ observation.refusing_managers = func {
 local function why_not(s, id, m)
   local e = m.name and s.engines[m.name]
   if not m.name then return "not in the site" end
+  if library "swarm/data_root".is_missing(e) then return "without its data" end
   if not e or not e.answers then return e and e.refuses and "state not reported" or "no answer" end
   if e.node_id == id then return m.reachability == "unreachable" and "cut off" or e.local_state end
   if e.node_id then return "replaced" end

@@ -61,9 +61,18 @@ return func {
     local names, why = ctx.list(node, root)
     if not names then return unseen(tostring(why)) end
     local pem, pem_why = ctx.read(node, root .. "/swarm/certificates/swarm-node.crt", 65536)
-    if not is_own(ctx, node, info, pem) then return unseen(root .. " may belong to another engine") end
+    if not is_own(ctx, node, info, pem) then
+      local may_be_mounted_late = pem and (info.Swarm or {}).LocalNodeState == "inactive"
+      r.is_folder_unused = may_be_mounted_late and library "swarm/data_root".is_unused(ctx, node, root) or nil
+      if not r.is_folder_unused then return unseen(root .. " may belong to another engine") end
+    end
     local saved = filter(names, function(name) return string.find(name, "^swarm%.quorate%-tasks%-%d+$") ~= nil end)
     r.saved_tasks = saved[1] and map(saved, function(name) return root .. "/" .. name end)
+    for _, folder in ipairs(r.saved_tasks or {}) do
+      local services = ctx.read(node, folder .. "/missing", 65536)
+      r.only_copies = r.only_copies or services and {}
+      if services then r.only_copies[folder] = lines(services) end
+    end
     local disk, disk_why = ctx.disk(node, root)
     r.disk_free_percent = disk and disk.total > 0 and math.floor(100 * disk.free / disk.total) or unobserved(node .. ": " .. tostring(disk_why or "the size of its disk is not known"))
     local free = disk and disk.total > 0 and math.floor(disk.free) >> 20

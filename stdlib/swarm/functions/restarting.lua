@@ -95,6 +95,7 @@ functions.after_restart = func {
     local s = copy(before)
     local e = s.engines[name]
     if not e then return s end -- the sample of a large swarm omits workers
+    if e.local_state == "inactive" and e.startup then return swarm.after_start(before, list{ name }) end
     if e.hangs then
       control.started({ swarm = s }, { node = name })
       e.hangs, e.refuses = nil, nil

@@ -2,7 +2,7 @@
 
 local address, own_addresses = library "common/address", library "swarm/own_addresses"
 local control, forwarding, text = library "swarm/engine_control", library "swarm/forwarding", library "common/text"
-local unused = library "swarm/unused"
+local replacement, unused = library "swarm/replacement", library "swarm/unused"
 local restoring = {}
 
 local function is_worker(e) return e.answers and e.node_id ~= nil and not e.control end
@@ -10,16 +10,26 @@ local function is_worker(e) return e.answers and e.node_id ~= nil and not e.cont
 local function empty_machines(s) return keys(filter(s.engines, function(_, name) return swarm.can_join(s, name) end)) end
 
 restoring.replaceable_swarm = func {
-  summary = "replaceable_swarm(swarm, backup) → { id, leader, nodes } if the swarm has no services, and is not known to be " ..
-    "the one of the backup; otherwise {}",
+  summary = "replaceable_swarm(swarm, backup) → { id, leader, nodes, services } if the swarm has taken the place of the one " ..
+    "of the backup, or has no services and is not known to be that one; otherwise {}",
   call = function(s, backup)
-    if not unused.is_unused(s) or s.cluster.id == backup.cluster_id or not all(s.managers, "answers") then return {} end
-    return { id = s.cluster.id, leader = swarm.leader_name(s), nodes = unused.members(s) }
+    if not replacement.can_replace(s, backup) or not all(s.managers, "answers") then return {} end
+    return { id = s.cluster.id, leader = swarm.leader_name(s), nodes = unused.members(s), services = keys(s.services) }
+  end,
+}
+
+restoring.describe_other_swarm = func {
+  summary = "describe_other_swarm(swarm, backup) → how to restore the backup of another swarm over this one, as a sentence " ..
+    "that begins with a space; or \"\"",
+  call = function(s, backup)
+    if not unused.is_single(s) or (backup.cluster_id or s.cluster.id) == s.cluster.id then return "" end
+    if not all(s.managers, "answers") then return " The backup is of another swarm. To end this one, each manager must answer." end
+    return " The backup is of another swarm, and nothing shows that this one has replaced it. If it has, first remove its services."
   end,
 }
 
 restoring.before_restore = func {
-  summary = "before_restore(swarm) → the swarm; if it has no services, as it is after its machines have left",
+  summary = "before_restore(swarm[, id]) → the swarm; if it has no services or this ID, as it is after its machines have left",
   call = unused.without,
 }
 
@@ -55,7 +65,7 @@ local function describe_wanted_machine(case)
 end
 
 local function need_engine(case)
-  if case.e.answers then return nil end
+  if case.e.answers then return library "swarm/data_root".describe_obstacle(case.name, case.e) end
   local danger = library "swarm/startup".danger(case.s, case.name)
   if danger then return danger .. ". Or set up " .. describe_wanted_machine(case) end
   return swarm.describe_engine(case.s, case.name) .. ". Start the engine first, because quorate must read its version and " ..
@@ -151,7 +161,7 @@ restoring.restore_needs = func {
   summary = "restore_needs(state, inputs, site, run) → { open, text }. open: the set of the IDs of the unmet needs of " ..
     "swarm/restore. text: all of them, with the missing attestations",
   call = function(state, inputs, site, run)
-    local s, node = unused.without(state.swarm), site.nodes[inputs.node]
+    local s, node = unused.without(state.swarm, swarm.replaceable_swarm(state.swarm, state.backup).id), site.nodes[inputs.node]
     local case = { s = s, backup = state.backup, inputs = inputs, name = inputs.node, e = s.engines[inputs.node] or {},
                    node = node, new = swarm.address_after_restore(inputs.address, node), needs_shell = not run.rehearsal }
     local open, texts, lacks_machine = {}, list{}, false

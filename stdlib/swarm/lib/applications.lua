@@ -24,7 +24,7 @@ function applications.explain_engines(state)
   end
   local members = list_members(state)
   return members[1] ~= nil and not contains(keys(state), "backup_folder") and all(engines, function(e, node)
-    return any(members, function(member) return member.node == node and (e.answers or member.is_replaced) end)
+    return any(members, function(member) return member.node == node and (e.answers or e.elsewhere or member.is_replaced) end)
   end)
 end
 

@@ -8,7 +8,7 @@ local lib = {}
 
 local function bare_record(s, join)
   local e = s.engines[join.node] or {}
-  return { host = e.host, facts = e.facts, role = join.role or "manager", labels = {} }
+  return { host = e.host, facts = e.facts, role = join.role or "manager", labels = {}, has_left = join.left }
 end
 
 -- `place` can be nil. → { labels, availability, services, rest, notes }. services: those that get the new ID. rest: the place
@@ -17,12 +17,13 @@ function lib.decide(s, join, place)
   local wanted, old_id = places.complete(join, place), (place or {}).node_id
   local labels, held, waiting = waiting_data.divide(s, join.node, bare_record(s, join), wanted.labels)
   if join.left and not seen(s, "services") then labels, held = wanted.labels or {}, {} end -- the machine has its old disk
-  local free, blocked = waiting_data.list_bound(s, join.node, old_id ~= (s.engines[join.node] or {}).node_id and old_id)
+  local free, blocked = waiting_data.list_bound(s, join.node, old_id ~= (s.engines[join.node] or {}).node_id and old_id, join.left)
   local notes = map(blocked, function(service) return waiting_data.describe_blocked(s, join.node, service) end)
   notes[#notes + 1] = next(held) and waiting_data.describe_held(s, join.node, held, waiting)
   return { labels = labels, availability = wanted.availability or "active", services = free, notes = notes,
            rest = notes[1] and { node_id = old_id, role = join.role or "manager", labels = held, availability = "active",
-                                 is_due = false } }
+                                 is_due = false, alive_at = (place or {}).alive_at, holds_id = #blocked > 0 or nil,
+                                 held = seen(s, "services") and map(held, function() return true end) } }
 end
 
 -- Whether a record lacks the labels or the availability of a decision.

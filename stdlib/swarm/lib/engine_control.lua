@@ -224,7 +224,7 @@ local function record_of(records, node)
 end
 
 -- The effect of starting an engine. With `restored`, the engine has the state of a backup, and any other managers in this state do not answer. Otherwise, the
--- engine has its old state. `with`: the inputs node, root, locked, restored and old_address of swarm.start_engine.
+-- engine has its old state. `with`: the inputs node, root, locked, restored, managers and old_address of swarm.start_engine.
 -- → false if the site does not have this engine
 function lib.started(state, with)
   local s = state.swarm
@@ -237,7 +237,7 @@ function lib.started(state, with)
     m, id = find(s.managers, function(other) return address.same_host(other.addr, with.old_address) end)
     if m then m.name = with.node end
   end
-  local is_only_manager = id ~= nil and count(s.managers) == 1
+  local is_only_manager = id ~= nil and count(s.managers) == 1 or next(s.managers) == nil and with.managers == 1
   local others_decide = seen(s.quorum, "held") == true -- the other managers have returned, and do not need this one
   if not id then
     local worker, n = record_of(s.nodes, with.node)

@@ -19,6 +19,9 @@ lib.schema = { type = "map", evidence = true, description = "Docker's rules in i
   missing = texts("the chains and rules that the engine writes at its start, and that are missing"),
   dead_ports = texts("the ports of the routing mesh that lack their rules, such as \"80/tcp of web\""),
   late_ports = texts("the same, if the node or the tasks are so new that the rules can still come"),
+  forwarding_off = { type = "map", description = "set if net.ipv4.ip_forward is 0", keys = {
+    file = { type = "string", description = "the file that sets this" },
+    has_mesh = { type = "boolean", description = "services publish ports in the routing mesh" } } },
   lacks_ipvs = { type = "boolean", description = "services use the routing mesh, but the kernel has no IPVS" } } }
 
 -- ---- the rules
@@ -39,8 +42,8 @@ local function parse(output)
       r.listens[value] = true
     elseif key == "ipvs" then
       r.has_ipvs = true
-    elseif key == "doubt" then
-      r.doubt = value
+    elseif key == "doubt" or key == "unforwarded" then
+      r[key] = value
     elseif tables and string.sub(line, 1, 1) == "*" then
       chains = tables[string.sub(line, 2)]
     elseif chains and (declared or chain) then
@@ -141,7 +144,10 @@ local function look(ctx, name, ports, is_new)
   local got = ctx.exec{ argv = list{ "sh", "-c", script, "quorate", gateway.bridge }, on = name, timeout = 20, reads = true }
   if not got.ok then return { why = tostring(got.message) } end
   local facts, reason = parse(got.stdout)
-  return facts and judge(facts, gateway, ports, is_new) or { why = reason }
+  local found = facts and judge(facts, gateway, ports, is_new) or { why = reason }
+  found.forwarding_off = facts and facts.unforwarded and
+    { file = facts.unforwarded ~= "" and facts.unforwarded or nil, has_mesh = #ports > 0 }
+  return found
 end
 
 -- The field FirewallBackend needs API version 1.49. Older engines have only iptables.

@@ -57,6 +57,7 @@ end
 
 -- Describes an engine that has not reported its state. The text includes the reason. `e`: the engine in the state.
 function lib.no_report(e)
+  if e.elsewhere then return "does not have its data (" .. tostring(e.why) .. ")" end
   return (e.refuses and "runs, but does not report its state to quorate (" or "does not answer (") .. tostring(e.why) .. ")"
 end
 
@@ -175,7 +176,7 @@ function lib.last_seen(s, record)
   local e = record.name and s.engines[record.name]
   local where = record.addr and record.addr ~= "" and "at " .. record.addr or "at an unknown address"
   if not e then return where .. ". The site has no engine for it, so quorate never tried to reach it" end
-  if e.refuses then return where .. ". Its engine " .. lib.no_report(e) end
+  if e.refuses or e.elsewhere and not e.answers then return where .. ". Its engine " .. lib.no_report(e) end
   if not e.answers then return where .. ". It does not answer (" .. tostring(e.why) .. ")" end
   return where .. ". Its engine answers (" .. tostring(e.error or e.local_state) .. "), and its old state may be on its disk"
 end

@@ -53,7 +53,8 @@ end
 
 local function find_problem(ctx, engines, join, via, leader_addr)
   local e = engines[join.node]
-  local problem = lib.space_problem(join.node, e, join.role or "manager") or clock_problem(join.node, e, via, engines[via])
+  local problem = library "swarm/data_root".describe_obstacle(join.node, last_probe.engine(join.node)) or
+    lib.space_problem(join.node, e, join.role or "manager") or clock_problem(join.node, e, via, engines[via])
   if problem then return problem end
   return port_problem(ctx, engines, join, via, leader_addr)
 end
@@ -97,6 +98,7 @@ function lib.preview(ctx, join)
   end
   local _, via = swarm_lib.engine_of(s, id or "")
   if not via or moves.certain(s, id) then return {} end
+  join = library "swarm/places".with_address(join, library "swarm/places".all(s)[join.node], s.engines[join.node])
   local problem, is_tested = find_problem(ctx, s.engines, join, via, managers[id].addr)
   local is_untested = join.left and not is_tested
   return { missing = problem, text = is_untested and list{ "quorate cannot test its connection to the leader." } or nil }

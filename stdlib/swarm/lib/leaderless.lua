@@ -1,7 +1,7 @@
 -- Explains why a swarm has no leader, and finds the way forward. `s` is state.swarm.
 
 local address, text, swarm_lib = library "common/address", library "common/text", library "swarm"
-local moves, startup = library "swarm/moves", library "swarm/startup"
+local data_root, moves, startup = library "swarm/data_root", library "swarm/moves", library "swarm/startup"
 local lib = {}
 
 -- The sorted names of the machines that run and may be managers, but whose engines quorate could not ask. `members`: { [node ID]
@@ -52,7 +52,9 @@ function lib.missing_advice(s, start)
       off[#off + 1] = m.name
     end
   end
-  if #off > 0 then r[1] = (start or try_start)(sorted(off)) end
+  local without_data = data_root.list_missing_managers(s)[1]
+  r[1] = without_data and data_root.advise(without_data, s.engines[without_data])
+  if #off > 0 then r[#r + 1] = (start or try_start)(sorted(off)) end
   if #refusing > 0 then r[#r + 1] = lib.access_advice(sorted(refusing)) end
   if #unlisted > 0 then
     r[#r + 1] = "The site file lacks " .. text.plural(#unlisted, "the manager at ", "the managers at ") ..
@@ -194,6 +196,8 @@ function lib.restore_advice(state, now)
   if #expired > 0 then return expired_advice(expired) end
   local off = managers(function(e, name) return not e.answers and not e.refuses and not startup.danger(s, name) end)
   local broken = managers(function(e) return e.answers and (e.local_state == "error" or e.local_state == "pending") end)
+  local without_data = data_root.list_missing_managers(s)[1]
+  if without_data then return data_root.advise(without_data, s.engines[without_data]) end
   if not any(s.engines, "answers") then first[1] = "Check the URLs in the site file" end
   if #off > 0 then first[#first + 1] = "If you can, start " .. text.few_names(off) end
   if any(broken, function(name) return s.engines[name].error ~= nil end) then

@@ -63,6 +63,15 @@ local function blame_engines(s, links, r)
   r.advice = "Restart the engine of " .. text.names(r.stale_engines) .. ", which stops the tasks there for a moment"
 end
 
+-- Some network cards and hypervisors compute a wrong checksum for TCP inside VXLAN, but not for ICMP
+-- (https://github.com/moby/moby/issues/41775). A restart does not help.
+local function blame_checksums(s, r)
+  r.what = "A ping crosses the overlay networks, but TCP does not, between " .. text.few_names(sorted(list_suspects(s)))
+  r.evidence[#r.evidence + 1] = "So the ports are open. The usual cause is the checksum offload of the network card, as on VMware"
+  r.advice = "Switch the checksum offload off on these nodes, for the interface of the swarm's address: ethtool -K INTERFACE " ..
+    "tx-checksum-ip-generic off. If this helps, repeat it at each boot"
+end
+
 local function describe_missing_ingress(name, is_new)
   return { what = name .. " lacks the ingress network, so the published ports do not work there", suspect = name,
            evidence = list{ "It lists no peers in this network, but another engine lists some: docker network inspect ingress" },
@@ -86,6 +95,8 @@ function lib.find(s)
       "docker network inspect -f '{{.Peers}}' ingress"
     r.is_harmless = gap.is_new and #links == 0 and not has_overlay_tasks(s, gap.missing)
     if gap.is_new and not gap.is_outside then r.advice = "If a node has just started, wait two minutes. " .. r.advice end
+  elseif all(links, "has_ping") then
+    blame_checksums(s, r)
   elseif all(links, "has_open_ports") then
     blame_engines(s, links, r)
   else

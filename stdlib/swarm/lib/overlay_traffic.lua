@@ -194,7 +194,8 @@ local function summarize(links, untested)
     if link.result == "answers" then r.working = r.working + 1 end
     if link.result == "broken" then
       r.broken[#r.broken + 1] = { network = link.from.network.name, nodes = list{ link.from.node, link.to.node },
-                                  has_open_ports = is_open[path_key(link)] }
+                                  has_open_ports = is_open[path_key(link)],
+                                  has_ping = not link.to.network.is_ingress and link.full.result == "answers" or nil }
     end
     if link.result ~= "unknown" then untested[link.from.node], untested[link.to.node] = nil, nil end
   end

@@ -8,7 +8,7 @@ local swarm_lib = library "swarm"
 local lib = {}
 
 local prefix = "quorate.place."
-local label_prefix = prefix .. "label."
+local label_prefix, held_prefix = prefix .. "label.", prefix .. "held."
 local list_path = "/configs?filters=%7B%22label%22%3A%5B%22" .. prefix .. "node%22%5D%7D"
 local content = "U2VlIHRoZSBsYWJlbHMuCg==" -- "See the labels." A config must not be empty
 local due_ms = 24 * 3600 * 1000 -- later, the machine may have been retired
@@ -21,6 +21,11 @@ lib.schema = { type = "map", evidence = true, description = "what the swarm keep
   config = text("name of the config that has these facts"), node_id = text("the former node ID"),
   role = text("manager or worker"), availability = text("active, pause, drain"),
   labels = { type = "map", of = text("value"), description = "node labels" },
+  held = { type = "map", of = { type = "boolean" }, description = "the keys of the labels that only a person may set" },
+  holds_id = { type = "boolean", description = "only a person may give the new node ID to the services with data" },
+  alive_at = { type = "integer", description = "a time at which the former node has still worked, in ms since 1970" },
+  has_left = { type = "boolean", description = "quorate has made the former node leave at this time" },
+  address = text("the address with which a move wants the machine to join"),
   is_due = { type = "boolean", description = "a run has taken the machine out of the swarm within a day, to join it again" } } } }
 
 -- ---- in a state. `s` is state.swarm
@@ -55,7 +60,16 @@ end
 -- The place of a node that leaves. `record`: { role, labels, availability }. `join`: inputs of swarm.join, which have priority.
 function lib.for_rejoin(id, record, join)
   return { node_id = id, role = join.role or record.role, labels = copy(join.labels or record.labels or {}),
-           availability = join.availability or record.availability or "active", is_due = true }
+           availability = join.availability or record.availability or "active", is_due = true, address = join.advertise_addr }
+end
+
+-- The inputs of swarm.join, with the address of an unfinished move. The site file can still have the old one. `e`: the engine.
+function lib.with_address(join, place, e)
+  local addr = not join.advertise_addr and (place or {}).address
+  if not addr or library "swarm/own_addresses".has(e or {}, addr) == false then return join end
+  local r = copy(join)
+  r.advertise_addr = addr
+  return r
 end
 
 -- The place for a record that swarm.remove_node deletes, or nil. A machine that may never come needs one only for settings.
@@ -63,6 +77,7 @@ function lib.for_removal(s, with, record)
   local e = with.place and s.engines[with.name or ""]
   if not e then return nil end
   local place = lib.for_rejoin(with.node_id, record, {})
+  place.alive_at = (s.nodes[with.node_id] or {}).alive_at
   local successor = e.node_id ~= with.node_id and s.nodes[e.node_id or ""]
   if successor then place.labels, place.availability = lib.find_missing(successor, place), "active" end
   place.is_due = with.place == "rejoin" and e.answers == true and not successor
@@ -71,7 +86,15 @@ function lib.for_removal(s, with, record)
 end
 
 -- A node whose join has not finished lacks the settings of the node before it.
-local function inherit(place, old) return lib.complete(place, old and old.node_id ~= place.node_id and old or nil) end
+local function inherit(place, old)
+  if not old or old.node_id == place.node_id then return place end
+  local r = lib.complete(place, old)
+  for key in pairs(old.held or {}) do
+    r.held = r.held or {}
+    r.held[key] = place.labels[key] == nil or r.held[key]
+  end
+  return r
+end
 
 -- For effects: sets the place of a machine, or removes it.
 function lib.predict(s, name, place)
@@ -91,19 +114,32 @@ function lib.read_record(record)
   return { role = record.Spec.Role, labels = record.Spec.Labels, availability = record.Spec.Availability }
 end
 
-local function decode(config)
-  local stored, labels = config.Spec.Labels, {}
+local function read_below(stored, start)
+  local r = {}
   for key, value in pairs(stored) do
-    if string.sub(key, 1, #label_prefix) == label_prefix then labels[string.sub(key, #label_prefix + 1)] = value end
+    if string.sub(key, 1, #start) == start then r[string.sub(key, #start + 1)] = value end
   end
-  return { config = config.Spec.Name, node_id = stored[prefix .. "node_id"], role = stored[prefix .. "role"], labels = labels,
-           availability = stored[prefix .. "availability"], is_due = stored[prefix .. "due"] == "true" }
+  return r
+end
+
+local function decode(config)
+  local stored = config.Spec.Labels
+  local own, held = read_below(stored, prefix), map(read_below(stored, held_prefix), function() return true end)
+  return { config = config.Spec.Name, node_id = own.node_id, role = own.role, labels = read_below(stored, label_prefix),
+           availability = own.availability, is_due = own.due == "true", held = next(held) and held, address = own.address,
+           holds_id = own.holds_id == "true" or nil, has_left = own.left == "true" or nil,
+           alive_at = math.tointeger(tonumber(own.alive_at or "")) }
 end
 
 local function encode(name, place)
-  local stored = { [prefix .. "node"] = name, [prefix .. "node_id"] = place.node_id, [prefix .. "role"] = place.role,
-                   [prefix .. "availability"] = place.availability, [prefix .. "due"] = tostring(place.is_due) }
+  local stored = {}
+  for key, value in pairs{ node = name, node_id = place.node_id, role = place.role, availability = place.availability,
+                           due = place.is_due, holds_id = place.holds_id, left = place.has_left, alive_at = place.alive_at,
+                           address = place.address } do
+    stored[prefix .. key] = tostring(value)
+  end
   for key, value in pairs(place.labels) do stored[label_prefix .. key] = value end
+  for key in pairs(place.held or {}) do stored[held_prefix .. key] = "true" end
   return stored
 end
 

@@ -52,6 +52,12 @@ case $(iptables --version 2>/dev/null) in
 *) print_rules iptables-nft-save ;;
 esac
 
+# A site can also switch the forwarding on for single interfaces.
+if ! grep -qsx 1 /proc/sys/net/ipv4/ip_forward "/proc/sys/net/ipv4/conf/$bridge/forwarding" &&
+	grep -qsx 0 /proc/sys/net/ipv4/ip_forward; then
+	echo "unforwarded $(grep -lsE '^[[:space:]]*-?net[./]ipv4[./](ip_forward|conf[./]all[./]forwarding)[[:space:]]*=[[:space:]]*0' \
+		/etc/sysctl.conf /etc/sysctl.d/*.conf /etc/ufw/sysctl.conf | head -n 1)"
+fi
 if [ -e /proc/net/ip_vs ]; then echo 'ipvs yes'; fi
 ss -lntup 2>/dev/null | awk '/"dockerd"/ { sub(/.*:/, "", $5); print "listens " $5 "/" $1 }'
 echo end

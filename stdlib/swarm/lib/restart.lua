@@ -64,4 +64,10 @@ function lib.around(ctx, with, change)
   return problem
 end
 
+-- lib.around for an engine that is in no swarm, in a runbook that has no commands of the site.
+function lib.around_outside(ctx, node, root, change)
+  local stop = list{ "systemctl", "stop", "docker.socket", "docker" }
+  return lib.around(ctx, { node = node, root = root, stop_command = stop, start_command = control.start_command(stop) }, change)
+end
+
 return lib

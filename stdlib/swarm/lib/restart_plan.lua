@@ -55,8 +55,12 @@ function lib.refusal(s, name)
   if not e then return name .. " has no engine in the site" end
   if e.hangs then return nil end
   if not e.answers then return "The engine of " .. name .. " " .. library "swarm".no_report(e) end
+  if e.local_state == "inactive" and e.startup then return startup.refusal(s, name) or startup.manual_work(name, e) end
   if not lib.has_shell(e) then return "For a restart, quorate needs a root shell and the program ip on " .. name end
-  if e.local_state == "locked" or e.local_state == "inactive" and not is_outside(e) then return name .. " is " .. e.local_state end
+  if e.local_state == "locked" then return name .. " is locked" end
+  if e.local_state == "inactive" and not is_outside(e) then
+    return name .. " is in no swarm, and its swarm folder has no complete state that a restart could load"
+  end
   if not swarm.has_quorum(s) then return swarm.quorum_problem(s) end
   if e.node_id and not s.nodes[e.node_id] then return "The swarm has no record of " .. name end
   if e.key_decrypted or (e.leftovers or {}).log == "unread" then

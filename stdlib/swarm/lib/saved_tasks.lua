@@ -110,6 +110,8 @@ local function inspect(ctx, node, root, tasks)
   return containers, files, filter(task_data.service_names(tasks), function(name) return not is_running[name] end)
 end
 
+local function name_of_service(service) return service.Spec.Name end
+
 local function write_guide(node, host, labels, notes)
   local deploy = { runbook = "swarm/recreate-objects", inputs = { file = "saved/objects.json", secrets = "saved/secrets" } }
   local lines = list{ "quorate has saved these services before it stopped their tasks on " .. node .. ".",
@@ -123,14 +125,16 @@ local function write_guide(node, host, labels, notes)
     "  " .. suggest(deploy), "",
     "If other nodes have such a folder, too, use each of them, the oldest first.",
     "The number of replicas is that of the tasks that still ran. Settings for updates and logins to registries are missing.",
+    "Labels and constraints are those of the start of each task. The service can have had newer ones.",
     "inspect.json has the output of docker inspect, also with the names of anonymous volumes.",
     "When the services work, delete the folder and its copies." }, notes)
   return table.concat(lines, "\n") .. "\n"
 end
 
 -- For a run: fails if the tasks cannot be saved. `tasks` is false if the engine has not listed them. `replicas`: from
--- lib.find_replicas. `waiver`: how to continue without. → a line for the output `kept`, or nil
-function lib.save(ctx, node, tasks, replicas, waiver)
+-- lib.find_replicas. `waiver`: how to continue without. `is_only_copy`: no backup and no other swarm takes the place of these
+-- services, so their absence stays a fault. → a line for the output `kept`, or nil
+function lib.save(ctx, node, tasks, replicas, waiver, is_only_copy)
   local function fail(why)
     return ctx.fail(node .. ": quorate could not save its tasks, and has not stopped them (" .. tostring(why) ..
       "). Repair this, and try again. To LOSE their definitions and secrets instead, " .. waiver)
@@ -172,6 +176,7 @@ function lib.save(ctx, node, tasks, replicas, waiver)
   run("write", list{ "inspect.json" }, json.encode(containers))
   run("write", list{ "objects.json" }, swarm.to_sorted_json(swarm.portable_objects(raw)))
   run("write", list{ "README" }, write_guide(node, e.host, labels, notes))
+  if is_only_copy then run("write", list{ "missing" }, table.concat(map(raw.services, name_of_service), "\n")) end
   run("finish", list{})
   ctx.log(node .. ": quorate has saved " .. names .. " in " .. folder)
   return kept

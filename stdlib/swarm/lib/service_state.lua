@@ -114,7 +114,7 @@ end
 
 -- Reads the services through the engine `manager`, and sets `last_services` in `nodes`. `raw_nodes`: the answer to GET /nodes.
 -- The second result has the answers to GET /services and /tasks: { services, tasks }.
-function lib.read(ctx, manager, engines, nodes, raw_nodes)
+function lib.read(ctx, manager, engines, nodes, raw_nodes, places)
   local d, got = ctx.docker(manager), nil
   for attempt = 1, 3 do
     got = ctx.all{ services = function() return d:get("/services", { timeout = 20 }) end,
@@ -136,7 +136,8 @@ function lib.read(ctx, manager, engines, nodes, raw_nodes)
     add_last_service(nodes, service.Spec.Name, view.tasks[service.ID])
   end
   volumes.read(view, engines, services, read_stores)
-  volumes.read_waiting(view, engines, nodes, services, read_stores)
+  library "swarm/successors".read(ctx, view, { engines = engines, nodes = nodes, raw_nodes = raw_nodes, services = services,
+                                               places = places or {}, read_stores = read_stores })
   return services, { services = got.services.body, tasks = got.tasks.body }
 end
 

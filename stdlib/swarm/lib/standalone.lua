@@ -27,6 +27,10 @@ local function policy_of(container)
   return name == "" and "no" or name
 end
 
+lib.name_of, lib.is_task = name_of, is_task
+function lib.is_own(listed) return not is_task(listed) and not is_of_product(listed) end
+function lib.has_policy(container) return policy_of(container) ~= "no" end
+
 -- Many containers share the engine's socket.
 local function has_data(mount) return mount.RW and (mount.Source or "") ~= "" and not string.find(mount.Source, "%.sock$") end
 
@@ -36,7 +40,8 @@ local function is_within(a, b)
 end
 
 -- The name of a running container that writes where this one does, or nil. Both results are nil only if there is none.
-function lib.find_rival(engine, container)
+-- `is_known(other)`: whether both have run together before; can be nil.
+function lib.find_rival(engine, container, is_known)
   local own = filter(container.Mounts or list{}, has_data)
   if #own == 0 then return nil end
   local got = engine:get("/containers/json", options)
@@ -44,7 +49,9 @@ function lib.find_rival(engine, container)
   local function is_shared(mount)
     return mount.RW and any(own, function(m) return is_within(m, mount) or is_within(mount, m) end)
   end
-  local rival = find(got.body, function(other) return other.Id ~= container.Id and any(other.Mounts or {}, is_shared) end)
+  local rival = find(got.body, function(other)
+    return other.Id ~= container.Id and any(other.Mounts or {}, is_shared) and not (is_known and is_known(other))
+  end)
   return rival and name_of(rival)
 end
 

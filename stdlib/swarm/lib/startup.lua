@@ -1,6 +1,7 @@
 -- Finds out why an engine does not start, and whether quorate may start it. `s` is state.swarm, and `e` is one of its engines.
 
 local script, swarm_lib, text = library "swarm/read_startup.sh", library "swarm", library "common/text"
+local data_root = library "swarm/data_root"
 local lib = {}
 
 -- The files of the swarm folder that have nothing of their own. The managers send the tasks and the list of managers again.
@@ -71,9 +72,14 @@ local function find_invalid(ctx, node, facts)
   return not is_valid and facts.unvalidated .. " is not valid JSON" or nil
 end
 
+-- `dockerd --validate` accepts some settings with which the engine does not start, such as a wrong log option (seen on Docker
+-- Engine 28.5.2).
 local function describe_doubt(facts)
   if facts.unread then return "quorate cannot check its settings, because it does not run as the unit docker." end
-  return facts.unvalidated and "quorate can check only the syntax of " .. facts.unvalidated .. "."
+  local sentences = list{ facts.unvalidated and "quorate can check only the syntax of " .. facts.unvalidated .. "." }
+  sentences[#sentences + 1] = facts.untried and "WARNING: " .. facts.untried .. " has changed since the engine started. " ..
+    "With a mistake there, such as a wrong log option, the engine stays down."
+  return sentences[1] and table.concat(sentences, " ")
 end
 
 -- → the value for `startup` of this engine (see probes/cluster.lua); or nil and the reason. With `validates`, it can also have
@@ -121,10 +127,10 @@ local function read_locked(ctx, node, e)
 end
 
 -- A failed `docker swarm init --force-new-cluster` can leave an engine inactive, with the complete folder of a manager
--- (https://github.com/moby/moby/issues/36852).
+-- (https://github.com/moby/moby/issues/36852). So can a disk that was mounted after the start of the engine.
 local function read_inactive(ctx, node, e)
   local u = lib.read(ctx, node, e) or {}
-  e.startup = u.role == "manager" and u.has_raft_log and u.node_id and u or nil
+  e.startup = (u.role == "manager" and u.has_raft_log or e.is_folder_unused) and u.node_id and u or nil
   keep_settings(e, u)
 end
 
@@ -297,6 +303,7 @@ end
 
 -- Why this engine must stay off, or nil.
 function lib.danger(s, name)
+  if data_root.is_missing(s.engines[name]) then return data_root.advise(name, s.engines[name]) end
   local u = (s.engines[name] or {}).startup
   if u and lib.would_erase_state(s.engines[name]) then
     return name .. " has the Raft data of a manager, but no readable certificates/swarm-node.crt. A start of its engine can " ..
@@ -313,11 +320,18 @@ end
 
 function lib.advise_start(s, name) return lib.danger(s, name) or "Start it first" end
 
+-- Whether a swarm with a quorum still has the node in the files of this engine. A force drops all other managers.
+function lib.is_current(s, e)
+  local u = e.startup
+  return (u.role == "manager" and s.managers or s.nodes)[u.node_id or ""] ~= nil
+end
+
 -- Why quorate does not start this engine even after lib.manual_work, or nil.
 function lib.refusal(s, name)
   local e = s.engines[name]
   if not e then return name .. " has no engine in the site" end
   local u = e.startup
+  if data_root.is_missing(e) then return lib.danger(s, name) end
   if e.answers and e.local_state ~= "error" and not lib.needs_start(e) then
     return "The engine of " .. name .. " runs already"
   end
@@ -329,7 +343,10 @@ function lib.refusal(s, name)
   if u.has_process and not e.answers then
     return "A process dockerd runs on " .. name .. ". It is still starting, or the site file has a wrong URL"
   end
-  if e.local_state == "inactive" and swarm.has_quorum(s) then return "The swarm does not need the old state of " .. name end
+  if e.local_state == "inactive" and swarm.has_quorum(s) and not lib.is_current(s, e) then
+    return "The swarm has dropped the node in the files of " .. name .. ", so a restart could revive an old swarm. To keep a " ..
+      "copy of them, and join again: " .. suggest{ runbook = "swarm/reset-node", inputs = { nodes = name } }
+  end
   if s.split or s.others then return "The site has two swarms, which must be merged first" end
   if u.role == "worker" and swarm.has_quorum(s) and not s.nodes[u.node_id] then return "The swarm has no record of " .. name end
   if u.has_old_role and not swarm.has_quorum(s) then

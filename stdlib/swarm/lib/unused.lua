@@ -1,13 +1,14 @@
--- A swarm without services, as `docker swarm init` leaves it on a former manager. A restore can replace it. `s` is state.swarm.
+-- A swarm that a restore can end, such as the empty one that `docker swarm init` leaves on a former manager. `s` is state.swarm.
 
 local address, swarm_lib = library "common/address", library "swarm"
 local lib = {}
 
--- After a predicted recovery, quorate knows neither the ID nor the services.
-function lib.is_unused(s)
-  local services = swarm.has_quorum(s) and s.cluster.id and not s.split and not s.others and seen(s, "services")
-  return services and next(services) == nil or false
+-- Whether the site has one working swarm. After a predicted recovery, quorate knows neither the ID nor the services.
+function lib.is_single(s)
+  return swarm.has_quorum(s) and s.cluster.id ~= nil and not s.split and not s.others and seen(s, "services") ~= nil
 end
+
+function lib.is_unused(s) return lib.is_single(s) and next(s.services) == nil end
 
 -- The sorted names of its machines that answer, with the leader last.
 function lib.members(s)
@@ -27,7 +28,7 @@ function lib.dissolve(s, names)
     if e.swarm_dir ~= "unknown" then e.swarm_dir, e.key_locked = "empty", false end
   end
   s.dissolved = s.leader or s.dissolved -- a resume can repeat the step, which then finds no leader
-  s.cluster, s.nodes, s.leaders, s.places = { autolock = "unknown" }, {}, {}, nil
+  s.cluster, s.nodes, s.leaders, s.places, s.services = { autolock = "unknown" }, {}, {}, nil, {}
   s.managers = map(swarm_lib.believed(s.engines), function(addr)
     local _, name = find(s.engines, function(e) return address.same_host(e.site_address, addr) end)
     return { name = name, addr = addr, answers = false, reachability = "unknown", in_raft = true, members = list{} }
@@ -35,9 +36,9 @@ function lib.dissolve(s, names)
   swarm_lib.recount(s, "predicted: the new swarm has ended")
 end
 
--- The state that a restore finds after it has ended an unused swarm.
-function lib.without(s)
-  if not lib.is_unused(s) then return s end
+-- The state that a restore finds after it has ended an unused swarm, or the swarm with the ID `replaced`.
+function lib.without(s, replaced)
+  if not lib.is_unused(s) and not (lib.is_single(s) and s.cluster.id == replaced) then return s end
   local after = copy(s)
   lib.dissolve(after, lib.members(s))
   return after

@@ -3,6 +3,7 @@
 -- (https://docs.docker.com/engine/swarm/services/#data-volumes). `view`: see lib.view in tasks.lua.
 
 local advice, scheduler, text = library "swarm/node_advice", library "swarm/scheduler", library "common/text"
+local local_data = library "swarm/local_data"
 local lib = {}
 
 local recent_ms = 24 * 3600 * 1000
@@ -41,16 +42,6 @@ function lib.new_reader(ctx, engines)
   end
 end
 
--- A name can have templates. The rest of the name must then identify the volume.
-local function has_volume(store, name)
-  if not string.find(name, "{{", 1, true) then return store[name] ~= nil end
-  if not string.find(string.gsub(name, "{{.-}}", ""), "%w") then return false end
-  local pattern = "^" .. string.gsub(string.gsub(name, "[^%w{}]", "%%%0"), "{{.-}}", function(template)
-    return string.find(template, "Slot") and "%d+" or ".+"
-  end) .. "$"
-  return any(store, function(_, own) return string.find(own, pattern) ~= nil end)
-end
-
 -- Where the data of a service is: { text, is_anywhere, node_id }, with `node_id` if exactly one machine has it. The result is
 -- nil if the service has no named volume. `read_stores`: from lib.new_reader.
 function lib.locate(service, engines, nodes, read_stores)
@@ -58,7 +49,7 @@ function lib.locate(service, engines, nodes, read_stores)
   if #names == 0 then return nil end
   local stores, what, unasked = read_stores(), "the " .. lib.name{ names = names }, {}
   local holders = keys(filter(stores, function(store)
-    return store and all(names, function(name) return has_volume(store, name) end)
+    return store and all(names, function(name) return local_data.find_volumes(store, name)[1] end)
   end))
   for name in pairs(engines) do unasked[name] = not stores[name] or nil end
   for id, n in pairs(filter(nodes, function(n) return not n.name end)) do unasked[n.host or id] = true end
@@ -70,37 +61,6 @@ function lib.locate(service, engines, nodes, read_stores)
   end
   return { text = holders[1] .. " has " .. what .. doubt, is_anywhere = true,
            node_id = doubt == "" and engines[holders[1]].node_id }
-end
-
-local function outlasts_task(name) return not string.find(name, "%.Task%.[IN]") end -- .Task.ID or .Task.Name
-
-local most_homes = 16 -- a service for which more nodes fit does not depend on one machine
-
--- Sets `homes` in the services that run nowhere. Sets `volumes` in them and in those that are bound to a node ID, and lists
--- which of these volumes each engine has. The leader counts the tasks of a wiped machine until it notices its loss.
-function lib.read_waiting(view, engines, nodes, services, read_stores)
-  local wanted, must_ask = {}, false
-  for _, entry in pairs(services) do
-    local service = view.services[entry.id]
-    local must_run = entry.mode == "global" or entry.desired > (entry.completed or 0)
-    local runs_nowhere = all(entry.spread, function(_, id) return nodes[id].ghost end)
-    local homes = must_run and runs_nowhere and scheduler.list_homes(view, service)
-    entry.homes = homes and #homes <= most_homes and copy(homes) or nil
-    local is_bound = any(entry.constraints or {}, function(source) return string.find(string.lower(source), "^%s*node%.id") end)
-    local names = filter((entry.homes or is_bound) and list_names(service) or list{}, outlasts_task)
-    entry.volumes = names[1] and names
-    for _, name in ipairs(names) do wanted[name] = true end
-    must_ask = must_ask or names[1] and (entry.homes or entry.running == 0)
-    for id in pairs(names[1] and entry.spread or {}) do -- a running task has its volumes
-      local e = not nodes[id].ghost and engines[nodes[id].name or ""]
-      if e then e.volumes = concat(seen(e, "volumes") or list{}, names) end
-    end
-  end
-  for name, store in pairs(must_ask and read_stores() or {}) do
-    local e = engines[name]
-    local present = store and filter(keys(wanted), function(volume) return has_volume(store, volume) end)
-    e.volumes = present and concat(seen(e, "volumes") or list{}, present) or unobserved(name .. " does not list its volumes")
-  end
 end
 
 -- The removal of a node's record overwrites the status of its tasks (orphanNodeTasks in

@@ -1,25 +1,46 @@
--- Keeps a service that runs nowhere from starting on a machine that lacks its local volume. The engine would create an empty
--- one, and a database would then initialize itself and accept writes. `s` is state.swarm.
+-- Keeps a service from starting on a machine that lacks its data. A database would initialize itself in the empty volume or
+-- folder, and accept writes. The place of the machine stores each hold, and only a person releases it. `s` is state.swarm.
 
-local placement, text = library "swarm/placement", library "common/text"
+local placement, places, text = library "swarm/placement", library "swarm/places", library "common/text"
 local lib = {}
 
-local function list_waiting(s)
+local function list_homeless(s)
   return filter(seen(s, "services") or {}, function(service)
     return service.volumes ~= nil and placement.lacks_node(s, service, true)
   end)
 end
 
--- The volumes of a service that the engine `name` is not known to have.
-function lib.find_missing(s, name, service)
-  local present = seen(s.engines[name] or {}, "volumes") or {}
-  return filter(service.volumes or list{}, function(volume) return not contains(present, volume) end)
+local function list_waiting(s)
+  local homeless = once(s, list_homeless)
+  return filter(seen(s, "services") or {}, function(service, name) return homeless[name] or service.awaits_label end)
 end
 
+local function place_of(s, name) return places.all(s)[name] or {} end
+
+-- The volumes and folders of a service whose data the engine `name` is not known to have. `has_left`: this run has taken the
+-- machine out of the swarm with its disk, so only a visible lack counts.
+function lib.find_missing(s, name, service, has_left)
+  local e = s.engines[name] or {}
+  local present = seen(e, "volumes") or {}
+  return filter(service.volumes or list{}, function(volume)
+    local is_invisible = contains({ "unknown", "undated" }, (e.lacks or {})[volume] or "")
+    return not contains(present, volume) and not (has_left and is_invisible)
+  end)
+end
+
+local verdicts = { missing = "%s missing", no_folder = "%s missing", empty = "%s empty", undated = "%s empty",
+                   unmounted = "%s on a disk that is not mounted", new = "%s newer than the old node", unknown = "may be missing" }
+
 local function describe_lack(s, name, service_name)
-  local volumes, e = lib.find_missing(s, name, s.services[service_name]), s.engines[name] or {}
-  local what = text.plural(#volumes, "volume ", "volumes ") .. text.few_names(volumes) .. " of " .. service_name
-  return "The " .. what .. (seen(e, "volumes") and text.plural(#volumes, " is", " are") or " may be") .. " missing on " .. name
+  local missing, e = lib.find_missing(s, name, s.services[service_name]), s.engines[name] or {}
+  if #missing == 0 then return "The data of " .. service_name .. " was missing on " .. name .. " at its join" end
+  local function reason(volume) return (e.lacks or {})[volume] or seen(e, "volumes") and "missing" or "unknown" end
+  local function is_folder(volume) return string.sub(volume, 1, 1) == "/" end
+  local alike = filter(missing, function(x) return reason(x) == reason(missing[1]) and is_folder(x) == is_folder(missing[1]) end)
+  local others = filter(missing, function(x) return not contains(alike, x) end)
+  return "The " .. (is_folder(alike[1]) and "folder" or "volume") .. text.plural(#alike, " ", "s ") .. text.few_names(alike) ..
+    " of " .. service_name .. " " .. string.gsub(verdicts[reason(alike[1])], "%%s", text.plural(#alike, "is", "are")) ..
+    " on " .. name .. (others[1] and ". It also needs " .. text.few_names(others) or "")
 end
 
 local function users_of(s, key)
@@ -32,51 +53,74 @@ local function with_labels(record, labels)
   return r
 end
 
--- Divides the labels that the machine `name` shall get. `record`: its { host, role, labels } without them.
+-- Divides the labels that the machine `name` shall get. `record`: its { host, role, labels, has_left } without them.
 -- → the labels to set, those to hold back, and the services that would start empty with these. Without a list
 -- of the services, each label can do this
 function lib.divide(s, name, record, labels)
   if select(2, seen(s, "services")) then return {}, copy(labels or {}), list{} end
-  local given, held, services = copy(labels or {}), {}, list{}
-  for service_name, service in pairs(next(given) and once(s, list_waiting) or {}) do
-    if #lib.find_missing(s, name, service) > 0 and placement.may_fit(service, with_labels(record, labels)) then
-      local new = keys(filter(placement.needed_labels(service), function(_, key)
-        return labels[key] ~= nil and (record.labels or {})[key] ~= labels[key]
-      end))
-      local key = sorted(new, function(label) return held[label] and 0 or #users_of(s, label) end)[1]
-      if key then given[key], held[key], services[#services + 1] = nil, labels[key], service_name end
+  local stored = place_of(s, name).held or {}
+  local held = filter(labels or {}, function(value, key) return stored[key] and (record.labels or {})[key] ~= value end)
+  local given, services = filter(labels or {}, function(_, key) return not held[key] end), list{}
+  for service_name, service in pairs(next(labels or {}) and once(s, list_waiting) or {}) do
+    local new = keys(filter(placement.needed_labels(service), function(_, key)
+      return labels[key] ~= nil and (record.labels or {})[key] ~= labels[key]
+    end))
+    local key = sorted(new, function(label) return held[label] and 0 or #users_of(s, label) end)[1]
+    local must_wait = key and (stored[key] or #lib.find_missing(s, name, service, record.has_left) > 0)
+    if must_wait and placement.may_fit(service, with_labels(record, labels)) then
+      given[key], held[key], services[#services + 1] = nil, labels[key], service_name
     end
   end
   return given, held, services
 end
 
+-- Adds to the place of a node that leaves the labels of older records that must wait. The leave would hide their age.
+function lib.add_holds(s, name, place)
+  local own = s.nodes[place.node_id]
+  for id, old in pairs(own and seen(s, "services") and s.nodes or {}) do
+    local is_older = old.name == name and id ~= place.node_id
+    for key, value in pairs(is_older and select(2, lib.divide(s, name, own, (places.find_missing(own, old)))) or {}) do
+      place.held = place.held or {}
+      place.labels[key], place.held[key] = value, true
+    end
+  end
+  return place
+end
+
 -- Sentences about a result of lib.divide, without the last full stop.
 function lib.describe_held(s, name, held, services)
   local others, parts = {}, map(take(services, 5), function(service) return describe_lack(s, name, service) end)
-  parts[1] = parts[1] or "The swarm does not list its services, which may need volumes on " .. name
+  parts[1] = parts[1] or seen(s, "services") and "The data of a service was missing on " .. name .. " at its join" or
+    "The swarm does not list its services, which may need volumes on " .. name
   for key in pairs(services[1] and held or {}) do
     for _, user in ipairs(users_of(s, key)) do others[user] = not contains(services, user) or nil end
   end
-  parts[#parts + 1] = "So quorate holds back " .. library "swarm/places".describe{ labels = held }
+  parts[#parts + 1] = "So quorate holds back " .. places.describe{ labels = held }
   parts[#parts + 1] = next(others) and "This also keeps " .. text.few_names(keys(others)) .. " away from " .. name
   return table.concat(parts, ". ")
 end
 
 -- Why the join alone would start a service without its data, or nil. A new node has no labels at first.
 function lib.describe_empty_start(s, name, record)
-  local names = keys(filter(once(s, list_waiting), function(service)
-    return #lib.find_missing(s, name, service) > 0 and placement.may_fit(service, record)
+  local lacks = (s.engines[name] or {}).lacks or {}
+  local names = keys(filter(once(s, list_homeless), function(service)
+    local missing = lib.find_missing(s, name, service, record.has_left)
+    local is_rejected = any(missing, function(volume) return lacks[volume] == "no_folder" end)
+    return #missing > 0 and not is_rejected and placement.may_fit(service, record)
   end))
   if #names == 0 then return nil end
+  local kind = string.find(lib.find_missing(s, name, s.services[names[1]])[1], "^/") and "folder" or "volume"
   return table.concat(map(take(names, 5), function(service) return describe_lack(s, name, service) end), ". ") ..
-    ". The join starts " .. text.few_names(names) .. " with an EMPTY volume. To prevent this, first restore the volume there"
+    ". The join starts " .. text.few_names(names) .. " with an EMPTY " .. kind .. ". To prevent this, first restore the " .. kind ..
+    " there"
 end
 
--- The services that are bound to the former node ID of a machine. → those that can follow it, and those that lack their volumes
-function lib.list_bound(s, name, old_id)
-  local free, blocked = list{}, list{}
+-- The services that are bound to the former node ID of a machine. → those that can follow it, and those that lack their data
+function lib.list_bound(s, name, old_id, has_left)
+  local free, blocked, place = list{}, list{}, place_of(s, name)
   for _, service in ipairs(placement.list_bound(s, old_id)) do
-    table.insert(#lib.find_missing(s, name, s.services[service]) == 0 and free or blocked, service)
+    local is_held = place.holds_id and place.node_id == old_id and s.services[service].volumes
+    table.insert((is_held or #lib.find_missing(s, name, s.services[service], has_left) > 0) and blocked or free, service)
   end
   return free, blocked
 end
@@ -88,12 +132,12 @@ end
 -- What machines still lack after their join: a list of { name, services, labels, text, command }.
 function lib.list_held(s)
   local r = list{}
-  for name, place in pairs(library "swarm/places".all(s)) do
+  for name, place in pairs(places.all(s)) do
     local id = swarm.node_id(s, name)
     local n = id ~= place.node_id and s.nodes[id]
     local shown_id = id == library "swarm".future_id(name) and "NEW_ID" or id
     if n then
-      local _, held, services = lib.divide(s, name, n, (library "swarm/places".find_missing(n, place)))
+      local _, held, services = lib.divide(s, name, n, (places.find_missing(n, place)))
       r[#r + 1] = next(held) and { name = name, services = services, labels = held,
                                     text = lib.describe_held(s, name, held, services),
                                     command = swarm.label_command(not n.shared_host and n.host or shown_id, held) }

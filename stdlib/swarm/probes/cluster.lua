@@ -66,7 +66,8 @@ local function read_names(ctx, engines)
     if host then r.hosts[host] = (r.hosts[host] == nil or r.hosts[host] == name) and name end
   end
   for name, e in pairs(engines) do
-    if e.stored_id then r.ids[e.stored_id] = r.ids[e.stored_id] or name end
+    local id = e.stored_id or e.local_state == "inactive" and (e.startup or {}).node_id
+    if id then r.ids[id] = r.ids[id] or name end
   end
   for name, node in pairs(ctx.nodes) do
     add(node.address, name)
@@ -110,6 +111,8 @@ end
 local function ghost_why(engines, id, record)
   local e = record.name and engines[record.name]
   if not e or not e.answers or e.node_id == id then return nil end
+  local returns_with_restart = (e.startup or {}).node_id == id and (record.in_raft or record.role == "worker")
+  if e.local_state == "inactive" and returns_with_restart then return nil end
   return e.node_id and record.name .. " has the node ID " .. e.node_id .. " now" or e.local_state == "inactive" and record.name .. " is in no swarm" or nil
 end
 
@@ -220,7 +223,7 @@ local function read_swarm(ctx, names, engines, id, l)
   end
   r.managers = read_managers(names, engines, l)
   r.nodes = read_nodes(names, engines, l.nodes)
-  local services, raw = service_state.read(ctx, voice, engines, r.nodes, l.nodes)
+  local services, raw = service_state.read(ctx, voice, engines, r.nodes, l.nodes, places.all(r))
   raw = raw or { services = {}, tasks = {} }
   r.services, raw.nodes = services, l.nodes
   r.gossip_gap = library "swarm/gossip".read(ctx, voice, engines, r, raw)
@@ -233,6 +236,8 @@ local function read_swarm(ctx, names, engines, id, l)
     local encryption = got.body.Spec and got.body.Spec.EncryptionConfig or {}
     r.cluster.autolock = encryption.AutoLockManagers and "on" or "off"
     r.cluster.id, r.cluster.custom_ca = got.body.ID, swarm.has_custom_ca(got.body) or nil
+    local created = swarm.parse_time(got.body.CreatedAt)
+    r.cluster.created = created and created - (seen(engines[voice], "clock_offset_ms") or 0)
     r.cluster.data_path_port = not contains({ 0, 4789 }, got.body.DataPathPort) and got.body.DataPathPort or nil
   end
   return r
@@ -259,7 +264,9 @@ local function run(ctx)
   end))
   library "swarm/own_addresses".read(ctx, engines)
   library "swarm/startup".read_all(ctx, engines)
-  local found = swarm.observe_leadership(ctx, engines)
+  library "swarm/data_root".read_all(ctx, engines)
+  local found = ctx.all{ leadership = function() return swarm.observe_leadership(ctx, engines) end,
+                         containers = function() library "swarm/running".read_all(ctx, engines) end }.leadership
   for name, v in pairs(found.views) do
     engines[name].leader = v.leader
     engines[name].error = engines[name].error or (not v.leader and v.why) or nil
@@ -316,6 +323,7 @@ local function map_of(keys, description) return { type = "map", of = { type = "m
 local one_swarm = {
   cluster = { type = "map", keys = {
     id = text("ID of the cluster; two swarms can have the same ID"),
+    created = evidence(number("its time of birth, in ms since 1970 on the clock of this machine")),
     custom_ca = evidence(flag("an external or custom CA signs the certificates of the nodes")),
     data_path_port = evidence(number("UDP port of the overlay networks; absent if it is 4789")),
     autolock = { type = "string", enum = { "on", "off", "unknown" }, description = "whether the managers' keys are encrypted on disk" } } },
@@ -343,6 +351,7 @@ local one_swarm = {
     labels = { type = "map", of = text("value"), description = "node labels" }, addr = text("address"),
     message = evidence(text("the leader's message about the state of the node")),
     version = evidence(text("engine version, if the node is not in the site")),
+    alive_at = evidence(number("a time at which the node has still worked, in ms since 1970; only set if it is down or a ghost")),
     last_services = evidence{ type = "list", of = text("service"), description = "services whose tasks ran on the node before it went down" },
     ghost = moving(flag("the machine of this record has another node ID now, or is in no swarm")),
     is_wiped = evidence(flag("the manager had certainly lost its state when this process forced the cluster")),
@@ -358,7 +367,9 @@ local one_swarm = {
     constraints = moving{ type = "list", of = text("constraint"), description = "the placement constraints, if there are any" },
     homes = evidence{ type = "list", of = text("node ID"), description = "if it runs nowhere: the few active nodes that fit" },
     volumes = evidence{ type = "list", of = text("name"),
-                        description = "its local volumes; only set with `homes`, or if it is bound to a node ID" },
+                        description = "its local volumes and folders; only set if a join can start a task" },
+    awaits_label = evidence(flag("it has data and runs, and would start another task on a node that gets its labels")),
+    has_data = evidence(flag("it writes to a local volume or to a folder of its machine")),
     overlay = flag("the tasks use a network of the swarm, or the routing mesh"),
     unsuitable_nodes = moving(number("number of ready, active nodes that cannot take a task; only set if a node has several " ..
                                      "tasks")),
@@ -391,7 +402,7 @@ local one_swarm = {
   overlay_traffic = evidence{ type = "map", description = "set if overlay networks carry traffic between nodes", keys = {
     working = number("number of tested connections between two nodes that work"),
     broken = { type = "list", description = "the connections that do not work", of = { type = "map", keys = {
-      has_open_ports = flag("another connection between these nodes works"),
+      has_open_ports = flag("another connection between these nodes works"), has_ping = flag("a ping crosses it, but TCP does not"),
       network = text("name of the network"), nodes = { type = "list", of = text("name"), description = "the two nodes" } } } },
     limited = { type = "list", description = "the connections that lose large packets", of = { type = "map", keys = {
       network = text("name of the network"), nodes = { type = "list", of = text("name"), description = "the two nodes" },
@@ -441,6 +452,8 @@ return probe {
       hangs = evidence(flag("dockerd runs on the machine, but does not answer. `refuses` is then set, too")),
       raft_log = library "swarm/survivor_logs".schema, leftovers = library "swarm/leftovers".schema,
       stored_logs = library "swarm/leftovers".stored_logs_schema, reach = library "swarm/reach".schema,
+      elsewhere = library "swarm/data_root".schema,
+      is_folder_unused = evidence(flag("the engine has started before its disk was mounted, and does not use this disk yet")),
       has_old_root = evidence(flag("the engine trusts another root CA than its swarm has")),
       stored_id = evidence(text("node ID of a locked engine, from its files. `members` is then from its files, too")),
       url_address = evidence(text("IP address in the engine's URL, if it differs from the address in the site")),
@@ -463,19 +476,25 @@ return probe {
       live_restore = evidence(text("the file that switches live-restore on at the next start of a running engine")),
       nftables = evidence(text("the same for the firewall backend nftables")),
       invalid_settings = evidence(text("why the engine would refuse its settings at its next start")),
-      volumes = evidence{ type = "list", of = text("name"), description = "those of the services' `volumes` that it has" },
+      volumes = evidence{ type = "list", of = text("name"), description = "those of the services' `volumes` whose data it has" },
+      lacks = library "swarm/local_data".schema,
       tasks = evidence{ type = "map", of = number("running tasks"), description = "by service, if no leader reports them" },
       tasks_of = evidence(text("ID of the swarm of these tasks, if the node has no record")),
       facts = evidence{ type = "map", of = text("value"), description = "outside of a swarm: its values for constraints" },
       saved_tasks = evidence{ type = "list", of = text("path"), description = "the folders in which quorate has saved tasks" },
-      failed_containers = library "swarm/standalone".schema,
+      only_copies = evidence{ type = "map", of = { type = "list", of = text("service") },
+                              description = "by folder of `saved_tasks`: the services that a reset has saved from another swarm" },
+      failed_containers = library "swarm/standalone".schema, standalone = library "swarm/running".schema,
+      runs_tasks = evidence(flag("a task runs on the engine")),
+      has_host_ports = evidence(flag("a running container publishes a port for other machines")),
+      engine_id = evidence(text("ID of the engine, which outlasts its swarms")),
       has_old_error = evidence(flag("the manager works, but still reports the state error. `local_state` is then active")),
       trouble = library "swarm/trouble".schema, firewall = library "swarm/firewall".schema,
       joined_through = evidence(text("address of the manager through which the engine joined the swarm")),
       addresses = evidence{ type = "map", of = text("address"), description = "listen_addr and data_path_addr of the engine, if quorate can read its files" },
       leader = text("ID of the leader that the engine names"),
       members = { type = "map", of = text("address"), description = "the managers that the engine knows, by ID" } }, "by name in the site"),
-    dissolved = evidence(text("ID of the leader whose swarm without services a step has ended. Only in predictions")),
+    dissolved = evidence(text("ID of the leader whose new swarm a step has ended. Only in predictions")),
     address_problem = evidence(text("why the addresses of the last node that has joined do not work. Only in predictions")),
     gone = evidence(map_of({
       name = text("name in the site"), host = text("host name"), shared_host = flag("other machines have this host name, too"), addr = text("address and port"),

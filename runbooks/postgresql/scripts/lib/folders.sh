@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2034,SC2154
 # The folders of a member: its data, its WAL and its tablespaces. Each can be a mount point, or lie below a folder of root.
+. quorate/disks.sh # include
 
 # resolve_path PATH: like realpath -m, which is needed only if the folder is missing or closed.
 resolve_path() { (cd -P -- "${1:?}" && pwd -P) 2>/dev/null || realpath -m -- "$1"; }
@@ -43,13 +44,8 @@ list_folders() (
 
 # create_folder FOLDER. A copy below a missing mount would vanish, and the old data would start when the disk returns.
 create_folder() (
-  above=$1
-  while [ "$above" ]; do
-    if [ -e /etc/fstab ] && findmnt --fstab -M "$above" >/dev/null && ! mountpoint -q "$above"; then
-      fail "$above is in /etc/fstab, but is not mounted. Mount it, or remove its line."
-    fi
-    above=${above%/*}
-  done
+  disk=$(q_find_unmounted "$1" | cut -d ' ' -f 2- | head -n 1)
+  [ -z "$disk" ] || fail "${disk#* } is in ${disk%% *}, but is not mounted. Mount it, or remove its line."
   { [ -d "$1" ] || create_private_folder "$1"; } && [ -w "$1" ] ||
     fail "postgres cannot write $1. Run this as root: install -d -o postgres -g postgres -m 700 '$1'"
 )

@@ -75,9 +75,7 @@ find_member_wal() { cat "$side/adopted-wal" 2>/dev/null || echo "${PGDATA-}/pg_w
 # explain_hidden_wal FOLDER: prints why this folder can have WAL that the copy does not get.
 explain_hidden_wal() {
   [ ! -e "$1" ] || [ -w "$1" ] || echo "$1 does not belong to postgres"
-  findmnt --fstab --list --noheadings --output TARGET 2>/dev/null | while IFS= read -r point; do
-    case $1/ in "${point%/}"/*) [ "$point" = / ] || mountpoint -q "$point" || echo "The disk $point is not mounted" ;; esac
-  done
+  q_find_unmounted "$1" | while read -r _ _ point; do echo "The disk $point is not mounted"; done
 }
 
 # can_fill FOLDER [PART]: whether postgres can write or create the folder, and a rename can move the files of the part there.

@@ -1,0 +1,26 @@
+-- Start the standalone containers that a stop of their engine has left down, and connect those that have lost an overlay
+-- network (see lib/running.lua). A container that stays down does not fail the step, so that the run can finish its other work.
+-- The postcondition swarm.describe_lost_containers judges the result.
+
+local running = library "swarm/running"
+
+return action {
+  summary  = "Start and connect the standalone containers that a run has interrupted",
+  describe = "bring the standalone containers back",
+  timeout  = "30m",
+  inputs   = { before = { type = "map", required = true, description = "the result of swarm.running_containers at the start" } },
+  changes  = { "swarm" },
+  on_unknown = "again",
+
+  effect = function(state, with)
+    for name, own in pairs(with.before) do
+      local e = state.swarm.engines[name]
+      if e and e.answers then e.standalone = copy(own) end
+    end
+  end,
+
+  run = function(ctx, with)
+    running.restore(ctx, with.before)
+    return {}
+  end,
+}

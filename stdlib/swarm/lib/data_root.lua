@@ -1,0 +1,130 @@
+-- An empty data root proves no loss. The engine also starts on the mount point of a missing disk, and in the folder of a second
+-- installation (https://github.com/caprover/caprover/issues/1339). Its old state can then return at any time, so such a machine
+-- counts as silent. `e` is an engine of the state.
+
+local script, text = library "common/disks.sh" .. library "swarm/read_data_root.sh", library "common/text"
+local lib = {}
+
+local function word(description) return { type = "string", description = description } end
+
+lib.schema = { type = "map", evidence = true, keys = {
+  root = word("the data root of the engine"),
+  disks = { type = "list", description = "the disks at or above it that are not mounted", of = { type = "map", keys = {
+    point = word("the mount point"), file = word("fstab, or the file of a mount unit") } } },
+  others = { type = "list", of = word("path"), description = "other data roots with the state of a node" } },
+  description = "set if the data of the engine can be elsewhere. `answers` is then false, unless the engine is in a swarm" }
+
+-- ---- reading
+
+-- → the disks, and the other roots as { path, node_id, peers, has_raft_log }; or nil
+local function read_signs(ctx, name, root, has_others)
+  local argv = list{ "sh", "-c", script, "quorate", root, has_others and "others" or nil }
+  local got = ctx.exec{ argv = argv, on = name, timeout = 20, reads = true }
+  if not got.ok or not string.find(got.stdout, "end\n$") then return nil end
+  local startup, disks, roots = library "swarm/startup", list{}, list{}
+  for key, value in string.gmatch(got.stdout, "([%l_]+) ([^\n]*)") do
+    local last = roots[#roots]
+    if key == "disk" then disks[#disks + 1] = { file = string.match(value, "^%S+"), point = string.match(value, " (.*)") } end
+    if key == "root" then roots[#roots + 1] = { path = value } end
+    if key == "certificate" then last.node_id = startup.read_node_id(value) end
+    if key == "peers" then last.peers = startup.parse_peers(value) end
+    if key == "raft_log" then last.has_raft_log = true end
+  end
+  return disks, roots
+end
+
+-- The folder of a removed installation can stay for years. It counts only if the other engines may still know its node.
+local function may_be_needed(other, managers)
+  if next(managers) == nil then return true end
+  if other.has_raft_log then return not other.node_id or managers[other.node_id] end
+  return any(other.peers, function(_, id) return managers[id] end)
+end
+
+local function list_known_managers(engines)
+  local ids = {}
+  for _, e in pairs(engines) do
+    for id in pairs((e.startup or e).members or {}) do ids[id] = true end
+  end
+  return ids
+end
+
+local function silence(e, found)
+  local why = found.disks[1] and "the disk " .. found.disks[1].point .. " is not mounted" or
+    "its engine does not use " .. found.others[1]
+  return { answers = false, control = false, members = {}, why = why, address = e.address, site_address = e.site_address,
+           elsewhere = found }
+end
+
+local has_its_disks = {} -- by name: the node ID with which a member had them. A process asks each member only once
+
+-- → the engine, with the value of `elsewhere`
+local function examine(ctx, name, e, managers)
+  local root = (e.startup or {}).root or e.swarm_dir ~= "unknown" and e.root_dir
+  local is_outside = not e.answers or e.local_state == "inactive"
+  if not root or (e.startup or {}).is_masked or not is_outside and has_its_disks[name] == (e.node_id or "") then return e end
+  local disks, roots = read_signs(ctx, name, root, is_outside and not (e.startup or {}).node_id)
+  if not disks then
+    if e.swarm_dir == "empty" then e.swarm_dir = "unknown" end
+    return e
+  end
+  local others = map(filter(roots, function(other) return may_be_needed(other, managers) end), "path")
+  if #disks + #others == 0 then
+    has_its_disks[name] = not is_outside and (e.node_id or "") or nil
+    return e
+  end
+  e.elsewhere = { root = root, disks = disks, others = unique(others) }
+  return is_outside and silence(e, e.elsewhere) or e
+end
+
+-- For the probe, after startup.read_all.
+function lib.read_all(ctx, engines)
+  local managers = list_known_managers(engines)
+  ctx.all(map(engines, function(e, name) return function() engines[name] = examine(ctx, name, e, managers) end end))
+end
+
+-- Arguments: ROOT. An engine keeps the list of its volumes open while it runs (seen on Docker Engine 20.10.24 and 28.5.2).
+local unused_script = [[
+[ "$(id -u)" = 0 ] && engines=$(grep -lsx dockerd /proc/[0-9]*/comm) || exit 1
+for engine in $engines; do
+  for file in "${engine%/comm}"/fd/*; do [ ! "$file" -ef "$1/volumes/metadata.db" ] || exit 1; done
+done
+]]
+
+-- Whether no engine of this machine uses the folder, as after the mount of a disk over the root of a running engine.
+function lib.is_unused(ctx, name, root)
+  local argv = list{ "sh", "-c", unused_script, "quorate", root }
+  return ctx.nodes[name].shell == "ssh" and ctx.exec{ argv = argv, on = name, timeout = 20, reads = true }.ok
+end
+
+-- ---- judging
+
+function lib.is_missing(e) return e ~= nil and e.elsewhere ~= nil and not e.answers end
+
+-- The sorted names of the machines without their data that can be managers. `s` is state.swarm.
+function lib.list_missing_managers(s)
+  return keys(filter(s.engines, function(e, name)
+    return lib.is_missing(e) and (next(s.managers) == nil or any(s.managers, function(m) return (m.name or name) == name end))
+  end))
+end
+
+-- What a person must repair on the machine. No sentence starts an engine, because swarm/start has the guards for this.
+function lib.advise(name, e)
+  local found = e.elsewhere
+  local disk, other = found.disks[1], found.others[1]
+  if disk then
+    local is_unit = disk.file ~= "/etc/fstab"
+    local command = (is_unit and "systemctl start " or "mount ") .. text.shell_word(disk.point)
+    return "Mount the disk on " .. name .. " (" .. command .. "), and run quorate diagnose again. If this disk is lost or " ..
+      "obsolete, remove " .. (is_unit and "" or "its line from ") .. disk.file
+  end
+  return "Let the engine of " .. name .. " use " .. other .. " again: look for a second installation of Docker, and for a " ..
+    "changed data-root in daemon.json. If this folder is obsolete, rename " .. other .. "/swarm"
+end
+
+-- Why a run must not take this engine out of its swarm, or nil. It would count as silent afterwards.
+function lib.describe_obstacle(name, e)
+  return e and e.elsewhere and "The disk " .. e.elsewhere.disks[1].point .. " of " .. name .. " is not mounted. " ..
+    lib.advise(name, e)
+end
+
+return lib

@@ -1,0 +1,36 @@
+# shellcheck shell=sh
+# Arguments: ROOT [others]. It needs the functions of common/lib/disks.sh.
+# Prints where the data of an engine with this data root can be, as lines KEY VALUE. Only a complete output has the line `end`.
+root=$1
+q_find_unmounted "$root/swarm" | sed -n 's/^boot /disk /p'
+
+# The defaults of the packages and of the snap, the settings with their old copies, and the usual places on a data disk.
+list_roots() {
+	printf '%s\n' /var/lib/docker /var/snap/docker/common/var-lib-docker /data/docker /home/docker /opt/docker /srv/docker
+	cat /etc/docker/daemon.json* /var/snap/docker/current/config/daemon.json 2>/dev/null |
+		grep -oE '"(data-root|graph)"[[:space:]]*:[[:space:]]*"/[^"]*' | sed 's/.*"//'
+	awk '$3 ~ /^(ext[34]|xfs|btrfs|zfs)$/ && $2 != "/" { print $2; print $2 "/docker" }' /proc/self/mounts
+}
+
+# A move of the data root often leaves the old folder behind. It is older than a swarm that the engine has left in ROOT, which
+# has changed the swarm folder after its birth. Another engine-id means another installation.
+is_left_behind() {
+	if [ -e "$1/engine-id" ] && [ -e "$root/engine-id" ] && ! cmp -s "$1/engine-id" "$root/engine-id"; then return 1; fi
+	born=$(stat -c %W "$root/swarm") && [ "$born" -gt 0 ] && [ "$(stat -c %Y "$root/swarm")" -gt "$((born + 1))" ] &&
+		[ -z "$(find "$1/swarm" -type f -newer "$root/swarm")" ]
+}
+
+# With userns-remap, the engine uses a subfolder UID.GID (https://docs.docker.com/engine/security/userns-remap/).
+[ "${2-}" != others ] || list_roots | sort -u | while IFS= read -r usual; do
+	for other in "$usual" "$usual"/[0-9]*.[0-9]*; do
+		[ -s "$other/swarm/certificates/swarm-node.crt" ] || continue
+		# shellcheck disable=SC3013 # dash, bash and BusyBox have `test -ef`
+		if [ "$other" -ef "$root" ] || is_left_behind "$other" 2>/dev/null; then continue; fi
+		printf 'root %s\n' "$(q_resolve "$other")"
+		echo "certificate $(tr -d '\n' <"$other/swarm/certificates/swarm-node.crt")"
+		echo "peers $(head -c 65536 "$other/swarm/state.json" 2>/dev/null | LC_ALL=C tr -cd ' -~')"
+		for file in "$other"/swarm/raft/wal*/*.wal; do :; done
+		if [ -s "$file" ]; then echo 'raft_log yes'; fi
+	done
+done
+echo end

@@ -1,0 +1,206 @@
+-- Lists the standalone containers that run, and brings them back after a run has interrupted them. Docker does not:
+-- - An engine that starts locked or without a manager leaves a container in an overlay network down.
+-- - A leave takes the overlay networks from a running container.
+-- - After a force or a restore, a container keeps its interface, but no other node finds it.
+-- (Seen on Docker Engine 20.10.24 and 28.5.2.)
+
+local docker, standalone = library "docker", library "swarm/standalone"
+local swarm_lib, text = library "swarm", library "common/text"
+local lib = {}
+
+local options = { timeout = 5 }
+local at_once = 16 -- requests to one engine
+local start_seconds = 2 -- a program with wrong settings ends at once
+
+local function word(description) return { type = "string", description = description } end
+
+lib.schema = { type = "map", evidence = true, description = "set if containers run that belong to no service", keys = {
+  start_id = word("changes with each start of the engine"),
+  containers = { type = "list", description = "those with a restart policy or an overlay network", of = { type = "map", keys = {
+    name = word("name of the container"), has_policy = { type = "boolean", description = "it has a restart policy" },
+    networks = { type = "map", description = "its overlay networks, by name", of = { type = "map", keys = {
+      aliases = { type = "list", of = word("name"), description = "its other names there" },
+      address = word("its IPv4 address") } } } } } } } }
+
+-- ---- reading
+
+-- Each start of an engine creates the network `bridge` again.
+local function read_start_id(engine)
+  local got = engine:get("/networks/bridge?scope=local", options)
+  return got.ok and got.body.Id or nil
+end
+
+-- An overlay network has no gateway. Nor has an internal bridge, so lib.restore asks for the scope. `listed`: the container in
+-- GET /containers/json, which lacks the aliases.
+local function list_networks(listed, aliases)
+  local attached = filter((listed.NetworkSettings or {}).Networks or {}, function(n)
+    return (n.IPAddress or "") ~= "" and (n.Gateway or "") == ""
+  end)
+  return map(attached, function(n, name) return { aliases = copy(aliases[name] or list{}), address = n.IPAddress } end)
+end
+
+local function describe(container)
+  local short_id = string.sub(container.Id, 1, 12)
+  return { has_policy = standalone.has_policy(container),
+           aliases = map((container.NetworkSettings or {}).Networks or {}, function(n)
+             return filter(n.Aliases or list{}, function(alias) return alias ~= short_id end)
+           end) }
+end
+
+local inspected = {} -- by container ID. A process inspects each container only once
+
+local function inspect_new(ctx, engine, listed)
+  local new = filter(listed, function(c) return not inspected[c.Id] end)
+  for first = 1, #new, at_once do
+    local batch = table.move(new, first, math.min(first + at_once - 1, #new), 1, list{})
+    local answers = ctx.all(map(batch, function(c)
+      return function() return engine:get("/containers/" .. c.Id .. "/json", options) end
+    end))
+    for i, got in ipairs(answers) do inspected[batch[i].Id] = got.ok and describe(got.body) or nil end
+    if not any(answers, "status") then return end
+  end
+end
+
+local function read_engine(ctx, name, e)
+  local engine = ctx.docker(name)
+  local got = engine:get("/containers/json", options)
+  if not got.ok then
+    e.standalone = unobserved(name .. " does not list its containers")
+    return
+  end
+  local up = filter(got.body, function(c) return c.State == "running" end)
+  e.runs_tasks = any(up, standalone.is_task) or nil
+  local listed = filter(up, standalone.is_own)
+  e.has_host_ports = any(up, function(c)
+    return any(c.Ports or {}, function(port) return port.PublicPort and not contains({ "127.0.0.1", "::1" }, port.IP or "") end)
+  end) or nil
+  inspect_new(ctx, engine, listed)
+  local containers = list{}
+  for _, c in ipairs(listed) do
+    local facts = inspected[c.Id] or { has_policy = true, aliases = {} } -- lib.restore reads the policy again
+    local own = { name = standalone.name_of(c), has_policy = facts.has_policy, networks = list_networks(c, facts.aliases) }
+    local is_detached = next((c.NetworkSettings or {}).Networks or {}) == nil -- as after a leave
+    containers[#containers + 1] = (own.has_policy or next(own.networks) or is_detached) and own or nil
+  end
+  e.standalone = containers[1] and { start_id = read_start_id(engine), containers = sorted(containers, "name") }
+end
+
+-- For the probe: sets `standalone`, `runs_tasks` and `has_host_ports` in the engines that answer.
+function lib.read_all(ctx, engines)
+  ctx.all(map(filter(engines, "answers"), function(e, name) return function() read_engine(ctx, name, e) end end))
+end
+
+-- ---- restoring. Each function returns nil, or what is still wrong
+
+local function path_of(name) return "/containers/" .. docker.quoted(name) end
+
+local function is_up(container) return container.State.Running and not container.State.Restarting end
+
+local function start(ctx, node, container, name, former)
+  local engine = ctx.docker(node)
+  local rival, unread = standalone.find_rival(engine, container, function(other)
+    return standalone.is_task(other) or any(former, function(c) return c.name == standalone.name_of(other) end)
+  end)
+  if rival or unread then return "does not run, because " .. (rival and rival .. " runs with one of its volumes" or unread) end
+  local started = engine:post(path_of(name) .. "/start", nil, { timeout = 120 })
+  if not started.ok and started.status ~= 304 then return "does not start (" .. swarm_lib.silence(started) .. ")" end
+  ctx.sleep(start_seconds)
+  local after = engine:get(path_of(name) .. "/json", { timeout = 20 })
+  if not after.ok then return "may not run (" .. swarm_lib.silence(after) .. ")" end
+  if not is_up(after.body) then return "has ended after its start" end
+  ctx.log(node .. ": quorate has started the container " .. name)
+end
+
+local function connect_command(name, network, wanted)
+  local aliases = table.concat(map(wanted.aliases, function(alias) return "--alias " .. text.shell_word(alias) .. " " end))
+  return "docker network connect " .. aliases .. text.shell_word(network) .. " " .. name
+end
+
+-- The swarm can have given the old address to a task.
+local function connect(ctx, node, name, network, wanted, is_attached)
+  local engine, path = ctx.docker(node), "/networks/" .. docker.quoted(network)
+  local function attach(addr)
+    local settings = { Aliases = wanted.aliases[1] and wanted.aliases, IPAMConfig = addr and { IPv4Address = addr } }
+    return engine:post(path .. "/connect", { Container = name, EndpointConfig = next(settings) and settings }, { timeout = 60 })
+  end
+  if is_attached then engine:post(path .. "/disconnect", { Container = name }, { timeout = 60 }) end
+  local has_old_address = attach(wanted.address).ok
+  local done = has_old_address and { ok = true } or attach(nil)
+  if not done.ok then return "lacks the network " .. network .. " (" .. swarm_lib.silence(done) .. ")" end
+  ctx.log(node .. ": quorate has connected " .. name .. " to " .. network .. " again" ..
+    (has_old_address and "" or ", without its old address " .. wanted.address))
+end
+
+-- The swarm has a task for each attachment of a standalone container. → { ["CONTAINER NETWORK"] = true }, and the names of the
+-- swarm's networks as a set; or nil
+local function read_attachments(ctx)
+  local via, manager = swarm_lib.spokesman(ctx, nil, true)
+  local tasks = via and manager:get("/tasks?filters=" .. docker.quoted('{"runtime":["attachment"]}'), { timeout = 20 })
+  local networks = via and manager:get("/networks", { timeout = 20 })
+  if not via or not tasks.ok or not networks.ok then return nil end
+  local r = { known = {}, networks = {} }
+  for _, task in ipairs(filter(tasks.body, function(t) return t.DesiredState == "running" and t.Status.State == "running" end)) do
+    for _, attachment in ipairs(task.NetworksAttachments or {}) do
+      r.known[tostring((task.Spec.NetworkAttachmentSpec or {}).ContainerID) .. " " .. attachment.Network.Spec.Name] = true
+    end
+  end
+  for _, network in ipairs(networks.body) do r.networks[network.Name] = network.Scope == "swarm" end
+  return r
+end
+
+local function restore_networks(ctx, node, former, container, attachments)
+  for network, wanted in pairs(former.networks) do
+    local is_attached = (container.NetworkSettings.Networks or {})[network] ~= nil
+    local is_forgotten = attachments and attachments.networks[network] and not attachments.known[container.Id .. " " .. network]
+    local problem = (not is_attached or is_forgotten) and connect(ctx, node, former.name, network, wanted, is_attached)
+    if problem then return problem end
+  end
+end
+
+-- On an engine that has kept running, a person has stopped the container.
+local function restore_one(ctx, node, former, case)
+  local got = ctx.docker(node):get(path_of(former.name) .. "/json", { timeout = 20 })
+  if got.status == 404 then return nil end
+  if not got.ok then return "may not run (" .. swarm_lib.silence(got) .. ")" end
+  if is_up(got.body) then return restore_networks(ctx, node, former, got.body, case.attachments) end
+  if not case.has_restarted or not standalone.has_policy(got.body) then return nil end
+  return start(ctx, node, got.body, former.name, case.containers)
+end
+
+-- For a run. `before`: values of `standalone`, by node.
+function lib.restore(ctx, before)
+  local has_networks = any(before, function(own) return any(own.containers, function(c) return next(c.networks) end) end)
+  local attachments = has_networks and read_attachments(ctx) or nil
+  ctx.all(map(before, function(own, node)
+    return function()
+      local now = read_start_id(ctx.docker(node))
+      local case = { has_restarted = now == nil or now ~= own.start_id, attachments = attachments, containers = own.containers }
+      for _, former in ipairs(own.containers) do
+        local problem = restore_one(ctx, node, former, case)
+        if problem then ctx.log(node .. ": the container " .. former.name .. " " .. problem) end
+      end
+    end
+  end))
+end
+
+-- ---- judging
+
+-- A sentence for each container that is not as before. `own`: the earlier value of `standalone` of the engine `e`.
+function lib.list_lost(node, own, e)
+  local present, why = seen(e, "standalone")
+  if why then return list{ "quorate could not check the containers, because " .. why .. "." } end
+  local r = list{}
+  for _, former in ipairs(own.containers) do
+    local now = find((present or { containers = {} }).containers, function(c) return c.name == former.name end)
+    local subject = "The container " .. former.name .. " on " .. node
+    r[#r + 1] = not now and former.has_policy and subject .. " ran before, and is down. Look for the cause there (docker logs " ..
+      former.name .. "), and start it: docker start " .. former.name or nil
+    for network, wanted in pairs(now and former.networks or {}) do
+      r[#r + 1] = not now.networks[network] and subject .. " has lost the network " .. network .. ". Run there: " ..
+        connect_command(former.name, network, wanted) or nil
+    end
+  end
+  return r
+end
+
+return lib
