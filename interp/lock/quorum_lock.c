@@ -235,7 +235,14 @@ static const char *lost_text(struct quorum_lock *k) {
 
 static void judge_watched(struct lock_node *e) {
     struct quorum_lock *k = e->k;
-    const struct lock_answer *ans = &k->answers[e->at];
+    struct lock_answer *ans = &k->answers[e->at];
+    if (e->is_carried && ans->seen == LOCK_FREE && e->op == OP_WATCH) {
+        ans->seen = LOCK_OURS; /* as for a silent node, the last answer stays valid until the next one */
+        quorum_lock_ask(e, OP_EXTEND);
+        return;
+    }
+    if (e->op == OP_EXTEND && e->ours)
+        e->is_carried = false;
     if (k->minority && ans->seen == LOCK_FREE && !k->had[e->at] && !e->removed && e->op == OP_WATCH) {
         quorum_lock_ask(e, OP_EXTEND);
         return;
@@ -297,6 +304,12 @@ static void look_again(void *ud) {
 void quorum_lock_watch(struct quorum_lock *k) {
     k->watching = true;
     look_again(k);
+}
+
+void quorum_lock_carry(struct quorum_lock *k, const char *node) {
+    for (size_t i = 0; i < k->n; i++)
+        if (!strcmp(k->spec.nodes[i], node) && k->answers[i].seen == LOCK_OURS)
+            k->nodes[i].is_carried = true;
 }
 
 void quorum_lock_pair(struct quorum_lock *k, struct quorum_lock *partner) {

@@ -61,6 +61,9 @@ const struct lock_wire *quorum_lock_wire(const struct quorum_lock *k);
 /* Starts to check every 3 s whether the nodes still have the marker of this run. If only a minority of the nodes has the marker,
  * quorate also creates the marker on other nodes as soon as they answer. */
 void quorum_lock_watch(struct quorum_lock *k);
+/* The run itself gives this node another disk, which lacks the marker. So the watch creates the marker there once more, instead
+ * of counting it as lost. A marker of another run still ends the lock. */
+void quorum_lock_carry(struct quorum_lock *k, const char *node);
 /* For a run with two locks, which are both watched. From now on, the functions tell, lost, sure and keep of k also apply to
  * `partner`. The callback of quorum_lock_tell is called once for each lost lock. */
 void quorum_lock_pair(struct quorum_lock *k, struct quorum_lock *partner);

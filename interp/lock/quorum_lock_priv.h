@@ -27,6 +27,7 @@ struct lock_node {
     /* the request to remove the marker was sent. Never send it twice: the second request could remove the lock of another run */
     bool removed;
     bool clear;         /* remove the marker after the running request has ended */
+    bool is_carried;    /* see quorum_lock_carry */
     bool before;        /* the node had an earlier lock of this run */
     bool again;         /* the running request is too old, so quorate repeats it after the node has answered */
     /* quorate also removes the marker of this holder. The holder is an earlier lock of this run, or the lock that `unlock`

@@ -11,6 +11,9 @@ static const struct host {
     lua_CFunction fn;
 } hosts[] = {
     {{"ctx.docker", "(node)", "returns the engine of a node, with the functions get, post, delete and attach", TASK_READ}, host_docker},
+    {{"ctx.carry_lock", "(node)",
+      "call it while an engine is stopped, if it will start with another data root. The run then sets its lock there again",
+      TASK_CHANGE}, host_carry_lock},
     {{"engine:get", "(path[, {timeout = seconds, newest_api = true, to = FILE}])",
       "sends a read request to the engine and returns an answer. `to` (only in actions) writes the body to a file. The default timeout is 30 seconds, and "
       "1 hour with a file. `newest_api` uses the engine's own newest API version, so that a Spec can be written back without losing fields",

@@ -139,6 +139,7 @@ int answer_push(lua_State *L, const struct answer *ans, struct op *op);
 const char *engine_node(lua_State *L, const char *name);
 
 int host_docker(lua_State *L);
+int host_carry_lock(lua_State *L);
 int host_engine_get(lua_State *L);
 int host_engine_post(lua_State *L);
 int host_engine_delete(lua_State *L);

@@ -167,7 +167,7 @@ steps:
     on_failure: continue
 
   - id: containers
-    title: Bring back ${{ swarm.describe_containers(vars.containers) }}, if interrupted
+    title: Revive ${{ swarm.describe_containers(vars.containers) }}, if down or disconnected
     if: count(vars.containers) > 0
     uses: swarm.restore_containers
     with: { before: "${{ vars.containers }}" }

@@ -66,7 +66,7 @@ steps:
     with: { nodes: "${{ swarm.needless_forwarders(state.swarm) }}", moves: [] }
 
   - id: containers
-    title: Bring back ${{ swarm.describe_containers(vars.containers) }}, if interrupted
+    title: Revive ${{ swarm.describe_containers(vars.containers) }}, if down or disconnected
     if: count(vars.containers) > 0
     uses: swarm.restore_containers
     with: { before: "${{ vars.containers }}" }

@@ -133,7 +133,7 @@ steps:
       - { id: services, uses: swarm.until_tasks_started, on_failure: continue }
 
   - id: containers
-    title: Bring back ${{ swarm.describe_containers(vars.containers) }}, if interrupted
+    title: Revive ${{ swarm.describe_containers(vars.containers) }}, if down or disconnected
     if: count(vars.containers) > 0
     uses: swarm.restore_containers
     with: { before: "${{ vars.containers }}" }

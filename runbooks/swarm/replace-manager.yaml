@@ -201,7 +201,7 @@ steps:
   - { id: agreed, uses: swarm.until_managers_agree, on_failure: continue }
 
   - id: containers
-    title: Bring back ${{ swarm.describe_containers(vars.containers) }}, if interrupted
+    title: Revive ${{ swarm.describe_containers(vars.containers) }}, if down or disconnected
     if: count(vars.containers) > 0
     uses: swarm.restore_containers
     with: { before: "${{ vars.containers }}" }

@@ -312,7 +312,7 @@ steps:
     on_failure: continue
 
   - id: containers
-    title: Bring back ${{ swarm.describe_containers(vars.containers) }}, if interrupted
+    title: Revive ${{ swarm.describe_containers(vars.containers) }}, if down or disconnected
     if: count(vars.containers) > 0
     uses: swarm.restore_containers
     with: { before: "${{ vars.containers }}" }
@@ -338,6 +338,7 @@ postconditions:
   - id: overlay
     check: swarm.overlay_problem(state.swarm) == ""
     message: ${{ swarm.overlay_problem(state.swarm) }}
+    fix: ${{ swarm.overlay_fix(state.swarm) }}
   - id: containers-back
     check: swarm.describe_lost_containers(state.swarm, vars.containers) == ""
     message: ${{ swarm.describe_lost_containers(state.swarm, vars.containers) }}

@@ -81,6 +81,28 @@ static void an_operator_who_reaches_a_single_engine_still_notices_that_the_lock_
     }
 }
 
+static void a_carried_lock_returns_to_its_engines_once(void **state) {
+    (void)state;
+    struct sim s;
+    three(&s);
+    struct quorum_lock *k = add_idle(&s, "a", NULL);
+    assert_int_equal(take_now(&s, k), LOCK_HELD);
+    size_t n;
+    const struct lock_answer *answers = quorum_lock_answers(k, &n);
+    for (size_t i = 0; i < n; i++)
+        quorum_lock_carry(k, answers[i].node);
+    for (int round = 0; round < 2; round++) {
+        assert_null(quorum_lock_lost(k));
+        for (size_t i = 0; i < n; i++) {
+            assert_non_null(s.engines[i].holder.token);
+            s.engines[i].holder.token = NULL;
+        }
+        run_for(&s, 20000);
+    }
+    assert_non_null(quorum_lock_lost(k));
+    sim_end(&s);
+}
+
 static void a_resume_replaces_the_lock_without_a_free_moment(void **state) {
     (void)state;
     for (int stops = 0; stops < 2; stops++) {
@@ -420,6 +442,7 @@ static void an_engine_that_refuses_requests_does_not_count_as_free(void **state)
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_operator_who_reaches_a_single_engine_still_notices_that_the_lock_was_removed),
+        cmocka_unit_test(a_carried_lock_returns_to_its_engines_once),
         cmocka_unit_test(a_resume_replaces_the_lock_without_a_free_moment),
         cmocka_unit_test(unlock_keeps_a_lock_that_was_replaced_after_the_question),
         cmocka_unit_test(slow_engines_can_be_taken_over_released_and_unlocked),

@@ -168,3 +168,15 @@ int host_docker(lua_State *L) {
     op_free(op);
     return 1;
 }
+
+int host_carry_lock(lua_State *L) {
+    static const struct op_kind at_once = {0};
+    co_may_change(L, "ctx.carry_lock");
+    right_need(L, "ctx.carry_lock", "docker.write");
+    struct op *op = op_new(L, &at_once, sizeof *op);
+    const char *node = arg_node(L, 1, op->arena, "ctx.carry_lock");
+    if (op->co->task->spec.world->lock)
+        quorum_lock_carry(op->co->task->spec.world->lock, node);
+    op_free(op);
+    return 0;
+}

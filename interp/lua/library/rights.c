@@ -72,7 +72,7 @@ static const struct {
 } users[] = {{"engine:get", 0}, {"engine:post", 1}, {"engine:delete", 1}, {"engine:attach", 1},  {"ctx.http", 2},   {"ctx.login", 2},
              {"ctx.exec", 3},   {"ctx.read", 5},    {"ctx.list", 5},      {"ctx.disk", 5},      {"ctx.stat", 5},    {"ctx.text", 5},   {"ctx.sha256", 5},
              {"ctx.archive", 5}, {"ctx.size", 5}, {"ctx.files", 5}, {"ctx.write", 6},  {"ctx.rename", 6},    {"ctx.remove", 6},    {"ctx.mkdir", 6},
-             {"ctx.temporary", 6}};
+             {"ctx.temporary", 6}, {"ctx.carry_lock", 1}};
 enum { nusers = sizeof users / sizeof *users };
 
 const char *right_of(const char *function) {

@@ -8,7 +8,8 @@ return action {
   summary  = "Start and connect the standalone containers that a run has interrupted",
   describe = "bring the standalone containers back",
   timeout  = "30m",
-  inputs   = { before = { type = "map", required = true, description = "the result of swarm.running_containers at the start" } },
+  inputs   = { before = { type = "map", required = true, description = "the result of swarm.running_containers at the start" },
+               forced = { type = "node", description = "the node on which the run has forced a new cluster" } },
   changes  = { "swarm" },
   on_unknown = "again",
 
@@ -20,7 +21,7 @@ return action {
   end,
 
   run = function(ctx, with)
-    running.restore(ctx, with.before)
+    running.restore(ctx, with.before, with.forced)
     return {}
   end,
 }

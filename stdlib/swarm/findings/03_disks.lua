@@ -3,24 +3,9 @@
 local data_root, startup, text = library "swarm/data_root", library "swarm/startup", library "common/text"
 local findings = {}
 
-local function list_evidence(s, names)
-  local r = list{}
-  for _, name in ipairs(take(names, 5)) do
-    local found = s.engines[name].elsewhere
-    for _, disk in ipairs(found.disks) do
-      r[#r + 1] = name .. ": " .. disk.point .. " is in " .. disk.file .. ", but is not mounted"
-    end
-    for _, other in ipairs(found.others) do
-      r[#r + 1] = name .. ": its engine uses " .. found.root .. ", but " .. other .. " has the state of a node"
-    end
-  end
-  return r
-end
-
 local function describe(s, names, what, consequence)
-  local advice = data_root.advise(names[1], s.engines[names[1]])
-  return { what = what, evidence = concat(list_evidence(s, names), list{ consequence }),
-           advice = advice .. (names[2] and ". Also repair " .. text.few_names({ table.unpack(names, 2) }) or "") }
+  local signs = map(take(names, 5), function(name) return data_root.list_signs(name, s.engines[name]) end)
+  return { what = what, evidence = concat(concat(table.unpack(signs)), list{ consequence }) }
 end
 
 local function is_spare(s, name)
@@ -45,6 +30,7 @@ findings.data_elsewhere = finding {
     if #missing > 0 then
       r[1] = describe(s, missing, "Docker on " .. text.few_names(missing) .. " does not have its data",
                       "The data can be intact. Do NOT run docker swarm init or join there")
+      r[1].advice = data_root.advise(s.engines, missing) .. ". Then run quorate diagnose again"
       r[1].severity = all(missing, function(name) return is_spare(s, name) end) and "warning" or nil
     end
     local members = keys(filter(s.engines, function(e) return e.elsewhere and e.answers end))

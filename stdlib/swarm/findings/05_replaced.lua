@@ -128,7 +128,7 @@ findings.replaced = finding {
     local leader = s.engines[swarm.leader_name(s)] or {}
     if leader.elsewhere then
       table.insert(found.evidence, "The old swarm can be intact on the disk " .. leader.elsewhere.disks[1].point)
-      found.advice, found.fix = library "swarm/data_root".advise(swarm.leader_name(s), leader), nil
+      found.advice, found.fix = library "swarm/data_root".advise(s.engines, list{ swarm.leader_name(s) }), nil
     end
     return list{ found }
   end,

@@ -87,6 +87,11 @@ local function with_recovery(found, s)
   local missing = is_enough and leaderless.missing_advice(s)
   local fix, name, move = repairs.recovery(s)
   found.fix, found.advice = fix, missing and missing .. ". Then the quorum returns without a repair" or nil
+  local without_data = library "swarm/data_root".list_missing_managers(s)
+  for _, other in ipairs(take(without_data, 5)) do
+    table.insert(found.evidence, library "swarm/data_root".list_signs(other, s.engines[other])[1])
+  end
+  if missing and without_data[1] then found.advice = missing .. ". A restart by quorate then brings the quorum back" end
   if (fix.inputs or {}).key_file then
     found.evidence[#found.evidence + 1] = "The swarm is autolocked, so a recovery needs a file with the unlock key (SWMKEY-1-…)"
     found.advice = missing and missing .. ". Then run quorate diagnose again" or nil

@@ -263,6 +263,15 @@ findings.overlay_problem = func {
   end,
 }
 
+findings.overlay_fix = func {
+  summary = "overlay_fix(swarm) → the fix for overlay_problem if only a restart of engines helps, otherwise nil",
+  call = function(s)
+    local split = swarm.has_quorum(s) and overlay_split.find(s) or {}
+    local names = split.stale_engines or (s.gossip_gap or {}).is_outside and list{ split.suspect }
+    return names and restart_plan.fix(s, names, "To do this") or nil
+  end,
+}
+
 findings.overlay_may_heal = func {
   summary = "overlay_may_heal(swarm) → whether overlay networks or published ports have a problem that can end by itself",
   call = function(s)

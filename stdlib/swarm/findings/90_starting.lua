@@ -44,7 +44,8 @@ m.cheaper_start = func {
   call = function(s)
     local names = not swarm.has_quorum(s) and library "swarm/data_root".list_missing_managers(s) or list{}
     if names[1] then
-      return "The state of " .. text.few_names(names) .. " can be intact, so try this first. " .. startup.danger(s, names[1]) .. "."
+      return "The state of " .. text.few_names(names) .. " can be intact, so try this first. " ..
+        library "swarm/data_root".advise(s.engines, names) .. "."
     end
     if not startup.replaces_recovery(library "swarm/unused".without(s)) then return "" end
     return "Managers that do not run still have their state. Starting them loses nothing. To see how: " .. suggest("diagnose")

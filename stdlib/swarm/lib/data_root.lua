@@ -96,6 +96,14 @@ function lib.is_unused(ctx, name, root)
   return ctx.nodes[name].shell == "ssh" and ctx.exec{ argv = argv, on = name, timeout = 20, reads = true }.ok
 end
 
+-- Call it after the stop of an engine. If the engine starts on another disk, the labels of the run's lock stay behind. The folder
+-- of this volume can be on the new disk, where it would look like the lock of a stranger.
+function lib.carry_lock(ctx, name, root)
+  if not (library "swarm/last_probe".engine(name) or {}).is_folder_unused then return end
+  ctx.exec{ argv = list{ "rm", "-rf", "--", root .. "/volumes/quorate-lock" }, on = name, timeout = 30 }
+  ctx.carry_lock(name)
+end
+
 -- ---- judging
 
 function lib.is_missing(e) return e ~= nil and e.elsewhere ~= nil and not e.answers end
@@ -107,24 +115,42 @@ function lib.list_missing_managers(s)
   end))
 end
 
--- What a person must repair on the machine. No sentence starts an engine, because swarm/start has the guards for this.
-function lib.advise(name, e)
-  local found = e.elsewhere
-  local disk, other = found.disks[1], found.others[1]
-  if disk then
-    local is_unit = disk.file ~= "/etc/fstab"
-    local command = (is_unit and "systemctl start " or "mount ") .. text.shell_word(disk.point)
-    return "Mount the disk on " .. name .. " (" .. command .. "), and run quorate diagnose again. If this disk is lost or " ..
-      "obsolete, remove " .. (is_unit and "" or "its line from ") .. disk.file
+-- The lines that show where the data of this engine can be.
+function lib.list_signs(name, e)
+  local disks = map(e.elsewhere.disks, function(disk)
+    return name .. ": " .. disk.point .. " is in " .. disk.file .. ", but is not mounted"
+  end)
+  return concat(disks, map(e.elsewhere.others, function(other)
+    return name .. ": its engine uses " .. e.elsewhere.root .. ", but " .. other .. " has the state of a node"
+  end))
+end
+
+local function mount_command(disk)
+  return (disk.file == "/etc/fstab" and "mount " or "systemctl start ") .. text.shell_word(disk.point)
+end
+
+-- What a person must repair on these machines. No sentence starts an engine, because swarm/start has the guards for this.
+function lib.advise(engines, names)
+  local with_disks = filter(names, function(name) return engines[name].elsewhere.disks[1] end)
+  local with_roots, r = filter(names, function(name) return not contains(with_disks, name) end), list{}
+  if with_disks[1] then
+    local mounts = map(with_disks, function(name) return name .. " (" .. mount_command(engines[name].elsewhere.disks[1]) .. ")" end)
+    local files = unique(map(with_disks, function(name) return engines[name].elsewhere.disks[1].file end))
+    r[1] = "Mount the disk on " .. text.few_names(mounts) .. ". If a disk is lost or obsolete, remove its entry in " ..
+      text.few_names(files) .. " instead"
   end
-  return "Let the engine of " .. name .. " use " .. other .. " again: look for a second installation of Docker, and for a " ..
-    "changed data-root in daemon.json. If this folder is obsolete, rename " .. other .. "/swarm"
+  if with_roots[1] then
+    local roots = unique(map(with_roots, function(name) return engines[name].elsewhere.others[1] end))
+    r[#r + 1] = "Let Docker on " .. text.few_names(with_roots) .. " use " .. text.few_names(roots) .. " again. Look for a second " ..
+      "installation, and for a changed data-root in daemon.json. If that state is obsolete, rename its folder swarm instead"
+  end
+  return table.concat(r, ". ")
 end
 
 -- Why a run must not take this engine out of its swarm, or nil. It would count as silent afterwards.
 function lib.describe_obstacle(name, e)
   return e and e.elsewhere and "The disk " .. e.elsewhere.disks[1].point .. " of " .. name .. " is not mounted. " ..
-    lib.advise(name, e)
+    lib.advise({ [name] = e }, list{ name })
 end
 
 return lib

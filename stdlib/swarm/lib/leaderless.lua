@@ -52,8 +52,8 @@ function lib.missing_advice(s, start)
       off[#off + 1] = m.name
     end
   end
-  local without_data = data_root.list_missing_managers(s)[1]
-  r[1] = without_data and data_root.advise(without_data, s.engines[without_data])
+  local without_data = data_root.list_missing_managers(s)
+  r[1] = without_data[1] and data_root.advise(s.engines, without_data)
   if #off > 0 then r[#r + 1] = (start or try_start)(sorted(off)) end
   if #refusing > 0 then r[#r + 1] = lib.access_advice(sorted(refusing)) end
   if #unlisted > 0 then
@@ -196,8 +196,8 @@ function lib.restore_advice(state, now)
   if #expired > 0 then return expired_advice(expired) end
   local off = managers(function(e, name) return not e.answers and not e.refuses and not startup.danger(s, name) end)
   local broken = managers(function(e) return e.answers and (e.local_state == "error" or e.local_state == "pending") end)
-  local without_data = data_root.list_missing_managers(s)[1]
-  if without_data then return data_root.advise(without_data, s.engines[without_data]) end
+  local without_data = data_root.list_missing_managers(s)
+  if without_data[1] then return data_root.advise(s.engines, without_data) end
   if not any(s.engines, "answers") then first[1] = "Check the URLs in the site file" end
   if #off > 0 then first[#first + 1] = "If you can, start " .. text.few_names(off) end
   if any(broken, function(name) return s.engines[name].error ~= nil end) then

@@ -50,7 +50,10 @@ function lib.around(ctx, with, change)
     local stop = control.run(ctx, node, with.stop_command)
     local state, state_why = control.await_stopped(ctx, node, with.root, pids, 60, not stop.ok)
     local changed = state == "stopped" and change()
-    if state == "stopped" then interfaces.delete_stale(ctx, node) end
+    if state == "stopped" then
+      interfaces.delete_stale(ctx, node)
+      library "swarm/data_root".carry_lock(ctx, node, with.root)
+    end
     if not changed then
       problem = "its engine has not stopped after " .. stop.command .. " (" .. tostring(stop.message or state_why) .. ")"
     elseif not changed.ok then

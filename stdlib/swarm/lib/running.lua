@@ -148,10 +148,13 @@ local function read_attachments(ctx)
   return r
 end
 
-local function restore_networks(ctx, node, former, container, attachments)
+-- After a force without a quorum, the task of a lost attachment keeps the state `running` (seen on Docker Engine 28.5.2).
+local function restore_networks(ctx, node, former, container, case)
+  local attachments = case.attachments
   for network, wanted in pairs(former.networks) do
     local is_attached = (container.NetworkSettings.Networks or {})[network] ~= nil
-    local is_forgotten = attachments and attachments.networks[network] and not attachments.known[container.Id .. " " .. network]
+    local is_forgotten = attachments and attachments.networks[network] and
+      (case.is_forced or not attachments.known[container.Id .. " " .. network])
     local problem = (not is_attached or is_forgotten) and connect(ctx, node, former.name, network, wanted, is_attached)
     if problem then return problem end
   end
@@ -162,19 +165,20 @@ local function restore_one(ctx, node, former, case)
   local got = ctx.docker(node):get(path_of(former.name) .. "/json", { timeout = 20 })
   if got.status == 404 then return nil end
   if not got.ok then return "may not run (" .. swarm_lib.silence(got) .. ")" end
-  if is_up(got.body) then return restore_networks(ctx, node, former, got.body, case.attachments) end
+  if is_up(got.body) then return restore_networks(ctx, node, former, got.body, case) end
   if not case.has_restarted or not standalone.has_policy(got.body) then return nil end
   return start(ctx, node, got.body, former.name, case.containers)
 end
 
--- For a run. `before`: values of `standalone`, by node.
-function lib.restore(ctx, before)
+-- For a run. `before`: values of `standalone`, by node. `forced`: the name of a forced manager, or nil.
+function lib.restore(ctx, before, forced)
   local has_networks = any(before, function(own) return any(own.containers, function(c) return next(c.networks) end) end)
   local attachments = has_networks and read_attachments(ctx) or nil
   ctx.all(map(before, function(own, node)
     return function()
       local now = read_start_id(ctx.docker(node))
-      local case = { has_restarted = now == nil or now ~= own.start_id, attachments = attachments, containers = own.containers }
+      local case = { has_restarted = now == nil or now ~= own.start_id, attachments = attachments, containers = own.containers,
+                     is_forced = node == forced }
       for _, former in ipairs(own.containers) do
         local problem = restore_one(ctx, node, former, case)
         if problem then ctx.log(node .. ": the container " .. former.name .. " " .. problem) end

@@ -303,7 +303,7 @@ end
 
 -- Why this engine must stay off, or nil.
 function lib.danger(s, name)
-  if data_root.is_missing(s.engines[name]) then return data_root.advise(name, s.engines[name]) end
+  if data_root.is_missing(s.engines[name]) then return data_root.advise(s.engines, list{ name }) end
   local u = (s.engines[name] or {}).startup
   if u and lib.would_erase_state(s.engines[name]) then
     return name .. " has the Raft data of a manager, but no readable certificates/swarm-node.crt. A start of its engine can " ..

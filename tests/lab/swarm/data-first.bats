@@ -45,7 +45,10 @@ lose_disk() {
 
 	docker_on node3 volume create labelled-data
 	docker_on node3 volume create bound-data
+	diagnoses swarm.data_missing '!swarm.kept_place'
 	"$lab" ssh node1 "$(printed_command run service bound) -d"
+	"$lab" ssh node1 "$(printed_command run node node3)"
+	completes swarm/clean-nodes
 	quorate_as repair repair --yes
 	exits repair 0
 	for service in labelled bound neighbour; do until_ 30 same node3 containers "$service"; done

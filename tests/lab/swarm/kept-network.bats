@@ -7,7 +7,7 @@ load ../scenario
 
 setup_file() {
 	lab_claim "$QUORATE"
-	lab_up 2 --workers 1
+	lab_up 2 --workers 1 --ssh
 }
 teardown_file() { lab_close; }
 setup() { lab_need; }
@@ -30,12 +30,14 @@ leave_during_changes() {
 	return 1
 }
 
-@test "quorate does not join an engine that has kept a network, and the advice ends the run" {
+@test "quorate does not restart an engine with a kept network if a container would stay down, and the advice ends the run" {
+	rest_depends
+	docker_on node2 run -d --name by-hand "$("$lab" image)"
 	until_ 60 leave_during_changes
 	local old new
 	old=$(balancer)
 	docker_on node1 service create --quiet --no-resolve-image --name agent --mode global --publish 8080:80 "$("$lab" image)"
-	cat >"$BATS_TEST_TMPDIR/join.yaml" <<-YAML
+	cat >"$BATS_FILE_TMPDIR/join.yaml" <<-YAML
 		runbook: join
 		version: 1.0.0
 		title: Join a worker
@@ -44,9 +46,9 @@ leave_during_changes() {
 		  - { id: join, uses: swarm.join, with: { node: node2, role: worker, left: true } }
 	YAML
 	"$lab" mark
-	quorate_as first run "$BATS_TEST_TMPDIR/join.yaml" --yes
+	quorate_as first run "$BATS_FILE_TMPDIR/join.yaml" --yes
 	exits first 1
-	names first ingress swarm/restart nodes=node2
+	names first ingress by-hand swarm/restart nodes=node2
 	says first 'quorate resume .*--retry'
 	run ! asked node2 ' POST .*/swarm/join'
 
@@ -57,4 +59,13 @@ leave_during_changes() {
 	until_ 30 tasks_run agent 2
 	new=$(balancer)
 	[[ $new != "$old" ]]
+}
+
+@test "otherwise the join restarts this engine" {
+	docker_on node1 service rm agent
+	until_ 60 leave_during_changes
+	quorate_as run run "$BATS_FILE_TMPDIR/join.yaml" --yes
+	exits run 0
+	names run 'restarts its engine'
+	same active swarm_of node2 .LocalNodeState
 }

@@ -58,6 +58,9 @@ is_healthy() {
 @test "restore brings the swarm back to an empty machine" {
 	"$lab" kill node1
 	replace node1
+	quorate_as plan plan swarm/restore --input file=swarm.tgz -o json
+	has_ids action "$(json_of plan 'select(.type == "plan").lines[] | select(.will == "run").uses')" \
+		swarm.start_engine '!swarm.force_new_cluster'
 	completes swarm/restore --input file=swarm.tgz
 	is_healthy
 }
@@ -96,7 +99,11 @@ is_healthy() {
 }
 
 @test "with the key, a backup unlocks the manager, and the journal does not have the key" {
+	docker_on node1 network create -d overlay --attachable front
+	docker_on node1 run -d --name proxy --restart always --network front lab/sleep
 	completes "${backup[@]}" --input file=unlocked.tgz --input "key_file=$QUORATE_LAB/unlock-key"
+	same true docker_on node1 inspect -f '{{.State.Running}}' proxy
+	docker_on node1 rm -f proxy
 	names_not run state.swarm. 'docker swarm unlock`' SWMKEY
 	tar -tzf "$BATS_FILE_TMPDIR/home/unlocked.tgz" swarm/docker-state.json
 	is_healthy

@@ -46,6 +46,16 @@ is_connected() { diagnoses '!swarm.overlay_split' '!swarm.overlay_mtu' && ! list
 	is_connected
 }
 
+# The rule drops the VXLAN packets that carry TCP, as a wrong checksum does. Byte 59 is the protocol of the inner packet.
+@test "if a ping crosses the network and TCP does not, the advice names the checksum offload" {
+	"$lab" ssh node3 'iptables -I INPUT -p udp --dport 4789 -m u32 --u32 "56&0xff=6" -j DROP'
+	diagnoses swarm.overlay_split
+	"$lab" ssh node3 iptables -D INPUT 1
+	names findings tx-checksum-ip-generic
+	same null json_of findings 'select(.finding == "swarm.overlay_split").fix'
+	until_ 30 is_connected
+}
+
 @test "the firewall of a task is no fault of the network" {
 	in_task node3 'iptables -A INPUT -i eth+ -j DROP'
 	diagnoses '!swarm.overlay_split'

@@ -62,6 +62,55 @@ settings_of() {
 	ls "$QUORATE_LAB"/node1/data/swarm.quorate-*/raft
 }
 
+@test "a new swarm with a service hides no backup, and the nightly job keeps the old file" {
+	open_shop 2 --workers 1
+	mkdir "$desk/backups"
+	echo 'backups: { folder: backups }' >>"$SITE"
+	backup=(swarm/backup --input "file=$desk/backups/night.tgz" --input outage=true --accept-risk swarm.held_quorum)
+	completes "${backup[@]}"
+	completes "${backup[@]}"
+	same 1 count find "$desk/backups" -name '*.tgz'
+	cp "$desk/backups/night.tgz" "$desk/old.tgz"
+	start_anew
+	create_service panel lab/sleep
+	completes "${backup[@]}"
+	kept=$(echo "$desk"/backups/night.of-*.tgz)
+	cmp "$kept" "$desk/old.tgz"
+	names run "$kept"
+	diagnoses swarm.replaced '!swarm.other_swarm'
+
+	type_in 'quorate repair'
+	exits "$screen" 5
+	names "$screen" swarm/restore 'services: panel' "${kept##*/}"
+	type_in "quorate repair --approve $(plan_id "$screen")"
+	exits "$screen" 0
+	recovered 1
+	diagnoses '!swarm.replaced'
+}
+
+@test "without a running task, only a backup of these machines with missing services is a fault" {
+	lab_up 1 --ssh
+	new_desk
+	cp "$QUORATE_LAB"/{site.yaml,ssh_config} "$desk"
+	export SITE=$desk/site.yaml
+	mkdir "$desk/backups"
+	echo 'backups: { folder: backups }' >>"$SITE"
+	create_service shop lab/sleep
+	completes swarm/backup --input "file=$desk/backups/night.tgz" --input outage=true --accept-risk swarm.held_quorum
+	start_anew
+	create_service panel lab/sleep
+	until_ 60 tasks_run panel 1
+	diagnoses swarm.replaced
+	exits findings 1
+	manifest=$(<"$desk/backups/night.tgz.json")
+	jq '.address = "10.1.1.1" | .engine_id = "other"' <<<"$manifest" >"$desk/backups/night.tgz.json"
+	diagnoses '!swarm.replaced'
+	refuses no-quorum swarm/restore --input "file=$desk/backups/night.tgz"
+	echo "$manifest" >"$desk/backups/night.tgz.json"
+	create_service shop lab/sleep
+	diagnoses '!swarm.replaced'
+}
+
 @test "without a backup, the saved folder is enough to deploy the application again" {
 	open_shop 2 --workers 1
 	head -c 3000 /dev/urandom >"$desk/key"
@@ -84,6 +133,10 @@ settings_of() {
 	exits "$screen" 11
 	diagnoses swarm.saved_tasks
 	exits findings 1
+	create_service panel lab/sleep
+	diagnoses swarm.saved_tasks
+	exits findings 1
+	docker_on node1 service rm panel
 	saved=$(echo "$QUORATE_LAB"/node2/data/swarm.quorate-tasks-*)
 	names "$screen" "$saved"
 	same "" find "$saved" -perm /077
@@ -99,6 +152,8 @@ settings_of() {
 		cmp - <(cat "$desk/key" - <<<'colour=blue')
 	docker_on node1 service scale -d shop_web=3
 	recovered 1
+	diagnoses swarm.saved_tasks
+	exits findings 0
 }
 
 @test "tasks that cannot be saved keep running, and a restore from a plain archive survives a kill" {

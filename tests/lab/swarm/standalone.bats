@@ -56,9 +56,21 @@ engine_process() { "$lab" ssh node2 pidof dockerd; }
 	same "$before" engine_process
 	echo '{ "log-opts": { "max-size": "10m" } }' >"$QUORATE_LAB/node2/etc/daemon.json"
 	quorate_as plan plan swarm/restart --input nodes=node2
-	names plan by-hand
-	names_not plan proxy state.swarm fail:
+	names plan 'themselves: by-hand and new-db.' 'daemon.json has changed'
+	names_not plan state.swarm fail:
 	completes swarm/restart --input nodes=node2
+	quorate_as plan plan swarm/restart --input nodes=node2
+	names_not plan 'has changed'
+}
+
+@test "a run ends with 11 if a container with a restart policy stays down" {
+	docker_on node2 run -d --name job --restart on-failure lab/sleep
+	docker_on node2 run -d --name once --restart on-failure lab/sleep sh -c '[ ! -e /ran ] || exit 0; echo >/ran
+		trap "exit 0" TERM; sleep infinity & wait'
+	quorate_as run run swarm/restart --input nodes=node2 --yes
+	exits run 11
+	names run 'docker start once'
+	same 'job proxy' running
 }
 
 @test "a restart that fails shows the fatal line of the engine" {
@@ -66,4 +78,22 @@ engine_process() { "$lab" ssh node2 pidof dockerd; }
 	quorate_as run run swarm/restart --input nodes=node2 --yes
 	exits run 1
 	names run 'failed to start daemon'
+}
+
+@test "a standalone container has its overlay network again after a reset and after a force" {
+	reaches() { docker_on "$1" exec "$2" busybox ping -c 1 -W 2 "$3"; }
+	lab_up 3 --ssh
+	docker_on node1 network create -d overlay --attachable edge
+	docker_on node1 run -d --name cache --restart always --network edge --network-alias store lab/sleep
+	start front --restart always --network edge --network-alias www
+	completes swarm/reset-node --input nodes=node2
+	until_ 30 reaches node2 front store
+	until_ 30 reaches node1 cache www
+
+	"$lab" kill node2 node3
+	replace node2 node3
+	until_ 60 no_quorum node1
+	completes swarm/recover-quorum
+	start late --network edge
+	until_ 30 reaches node2 late store
 }

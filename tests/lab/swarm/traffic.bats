@@ -61,6 +61,14 @@ approve() { quorate_as approved repair --approve "$(said "$1" | grep -om 1 'swar
 	says_not healthy 'iptables|MTU'
 }
 
+@test "a node that forwards no packets is a fault until the printed command has run" {
+	"$lab" ssh node2 sysctl -qw net.ipv4.ip_forward=0
+	quorate_as repair repair --yes
+	exits repair 1
+	"$lab" ssh node2 "$(said repair | tr -s ' \n' ' ' | grep -oP 'Run on node2: \K.*?=1')"
+	is_healthy
+}
+
 @test "after a reload of the firewall, an approved repair restarts the engines, and the tasks connect again" {
 	rest_depends
 	reload_firewall node1

@@ -73,3 +73,16 @@ have_moved() {
 	have_moved node1 node2
 	same node1 reachable_managers
 }
+
+@test "a move that stops while a node is outside keeps the new address of this node" {
+	lab_up 2 --ssh
+	break_network node1 node2
+	until_ 90 no_quorum node1
+	quorate_start first repair --approve swarm/change-address
+	once first 300 says first 'ok +change\[node2\]\.leave'
+	kill -INT "$(pgrep -P "$(<"$BATS_FILE_TMPDIR/first.pid")")"
+	quorate_end first
+	quorate_as second run swarm/change-address --input "addresses={node1: $(second_address node1)}" --yes
+	exits second 0
+	have_moved node1 node2
+}

@@ -1,0 +1,104 @@
+-- Tests that a swarm is its ID, and what a backup costs and keeps.
+
+package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
+local H = require "harness"
+local E, test, same, list = H.env, H.test, H.same, H.env.list
+local swarm = require "engines".swarm
+
+local now = "1970-01-01T00:01:00Z"
+
+-- node1 leads a swarm with one service, which is younger than the backup. `change(s, file)` can alter both.
+local function diagnose(change)
+  local s = { cluster = { id = "new", created = 2000 }, leader = "a", quorum = { held = true }, services = { panel = {} },
+              managers = { a = { name = "node1", in_raft = true } }, nodes = { a = { name = "node1" } }, leaders = {},
+              engines = { node1 = { answers = true, control = true, node_id = "a", address = "10.0.0.1", engine_id = "e" } } }
+  local file = { file = "old.tgz", kind = "swarm", readable = true, cluster_id = "old", made = 1000, node = "node1",
+                 address = "10.0.0.1", engine_id = "e", services = list{ "shop" } }
+  local files = list{ file }
+  change(s, file, files)
+  local found = (swarm.replaced.when({ swarm = s, backup_folder = { folder = "b", files = files } }, now) or {})[1]
+  return found and (found.severity or "fault") .. " " .. (found.fix.inputs.file or found.fix.runbook) or "quiet"
+end
+
+local function add_stray(s, of)
+  s.engines.node2 = { answers = true, node_id = "b", tasks = { shop = 1 }, tasks_of = of, members = { gone = "10.0.0.1:2377" } }
+end
+
+test("a backup of these machines with missing services is a fault, whatever the new swarm has", function()
+  same("fault old.tgz", diagnose(function() end))
+  same("fault old.tgz", diagnose(function(_, f) f.address = "10.0.0.9" end), "a new address")
+  same("fault old.tgz", diagnose(function(_, f) f.engine_id = "reinstalled" end))
+  same("warning old.tgz", diagnose(function(_, f) f.services, f.engine_id = nil, nil end), "a manifest of 0.8.0")
+end)
+
+test("other backups are no evidence", function()
+  for case, change in pairs{
+    other_site = function(_, f) f.address, f.engine_id = "10.9.0.1", "other" end,
+    same_swarm = function(_, f) f.cluster_id = "new" end,
+    deployed_again = function(s) s.services.shop = {} end,
+    too_old = function(_, f) f.readable = nil end,
+    after_a_restore = function(_, f) f.made = 3000 end,
+  } do same("quiet", diagnose(change), case) end
+end)
+
+test("a task of another swarm is a fault, and chooses the backup", function()
+  same("fault old.tgz", diagnose(function(s, f, files)
+    add_stray(s, "old")
+    table.insert(files, 1, E.copy(f))
+    files[1].file, files[1].cluster_id, files[1].services, f.readable = "between.tgz", "between", list{ "a", "b" }, nil
+  end))
+  for _, of in ipairs{ "old", false } do
+    same("fault swarm/reset-node", diagnose(function(s, _, files) add_stray(s, of or nil) files[1] = nil end))
+  end
+  same("quiet", diagnose(function(s, _, files) add_stray(s, "new") files[1] = nil end), "a removed node of this swarm")
+end)
+
+test("saved tasks stay a fault until their services exist", function()
+  local s = { cluster = { id = "new" }, quorum = { held = true }, services = { panel = {} },
+              engines = { node2 = { saved_tasks = list{ "/d/t" }, only_copies = { ["/d/t"] = list{ "shop" } } } } }
+  assert(swarm.describe_undeployed(s):find("lacks shop"))
+  s.services.shop = {}
+  same("", swarm.describe_undeployed(s))
+end)
+
+test("a backup replaces only a file of its own swarm", function()
+  local function keep(files)
+    local ctx = {}
+    function ctx.stat(path) return files[path] and { kind = "file", size = #files[path] } end
+    function ctx.text(path) return files[path] end
+    function ctx.archive() return { ok = false, members = {} } end
+    function ctx.write(path, text) files[path] = text return true end
+    function ctx.rename(from, to) files[to], files[from] = files[from], nil return true end
+    E.library "swarm/former_backup".keep(ctx, "b.d/s.tar.gz", "new")
+    return table.concat(E.keys(E.filter(files, function(text) return text == "data" end)), " "), files
+  end
+  local path, old = "b.d/s.tar.gz", '{"cluster_id": "old"}'
+  same(path, keep{ [path] = "data", [path .. ".json"] = '{"cluster_id":"new"}' })
+  same("b.d/s.of-unknown.tar.gz", keep{ [path] = "data" })
+  local name, files = keep{ [path] = "data", [path .. ".json"] = old, ["b.d/s.of-old.tar.gz"] = "older" }
+  same("b.d/s.of-old-2.tar.gz", name)
+  same(old, files[name .. ".json"])
+end)
+
+test("a backup stops the manager without data, and then the one with the fewest tasks", function()
+  local s = { leader = "id1", managers = {}, engines = {}, services = { web = { spread = { id2 = 2, id3 = 1 } } } }
+  for i = 1, 3 do
+    s.managers["id" .. i], s.engines["node" .. i] = { name = "node" .. i }, { answers = true, control = true, node_id = "id" .. i }
+  end
+  same("node3", swarm.best_backup_node(s))
+  s.services.db = { has_data = true, spread = { id3 = 1 } }
+  s.services.web.spread.id2 = 9
+  same("node2", swarm.best_backup_node(s))
+end)
+
+test("the loss of the quorum says that services continue only if a task runs", function()
+  local function effect(runs_tasks)
+    local s = { quorum = { held = false, answering = 1, voters = 3, needed = 2 }, managers = {}, clones = { a = {} }, leaders = {},
+                services = {}, engines = { node1 = { answers = true, local_state = "active", runs_tasks = runs_tasks } } }
+    return swarm.no_quorum.when{ swarm = s }[1].evidence[3]:match("^%a+")
+  end
+  same("Running", effect(true))
+  same("Nothing", effect(nil))
+end)
+
+H.run()
