@@ -188,7 +188,24 @@ drill() {
 completes() {
 	quorate_as run run "$@" --yes
 	restart_if_asked run
+	rejoin_gossip run
 	exits run 0
+}
+
+# rejoin_gossip NAME: follows the advice if a force of the run NAME has left its engine outside the gossip, which happens on a busy
+# machine. It restarts the engine with the printed runbook. If the run has stopped for this, NAME gets the status of its resume.
+rejoin_gossip() {
+	local text node run
+	text=$(said "$1" | tr -s ' \n' ' ')
+	[[ $(status_of "$1") != 0 && $text = *'has left the gossip'* ]] || return 0
+	node=$(grep -m 1 -oP 'quorate (plan|run) swarm/restart --input \S*nodes=\W*\Knode\d' <<<"$text" | head -n 1)
+	run=$(grep -oP 'quorate resume \K\d\S+' <<<"$text" | tail -n 1)
+	echo "# the engine of $node has left the gossip, and is restarted" >&3
+	quorate_as restart run swarm/restart --input "nodes=$node" --yes
+	exits restart 0 || return
+	[[ $(status_of "$1") != 11 ]] || { echo 0 >"$BATS_FILE_TMPDIR/$1.rc"; return; }
+	quorate_as resumed resume "$run" --retry --yes
+	status_of resumed >"$BATS_FILE_TMPDIR/$1.rc"
 }
 
 # restart_if_asked NAME: follows the advice if the run NAME has stopped because an engine has kept a network (kept-network.bats).

@@ -169,7 +169,7 @@ return action {
       -- A runbook without a start_command may have been written for a release of quorate without this timer. The runbook's next steps can take a long time
       -- without renewing the timer, so the timer waits for an hour.
       if timer then control.renew(ctx, timer, with.start_command and control.lease_after_stop or 3600) end
-      library "swarm/data_root".carry_lock(ctx, node, known.root)
+      library "swarm/data_root".prepare_start(ctx, node, known.root)
       library "swarm/stopped_manager".remember(before, node)
       return known
     end

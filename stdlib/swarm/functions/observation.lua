@@ -72,6 +72,7 @@ local function why_not(s, id, m)
   if not e or not e.answers then return e and e.refuses and "state not reported" or "no answer" end
   if e.node_id == id then return m.reachability == "unreachable" and "cut off" or e.local_state end
   if e.node_id then return "replaced" end
+  if e.local_state == "inactive" and e.is_folder_unused then return "needs a restart" end
   return e.local_state == "inactive" and "left" or e.local_state
 end
 

@@ -41,7 +41,8 @@ local function new_item(s, name)
   item.node_id = identity.node_id(e) or ""
   item.is_member = any(records, function(x) return s.managers[x.node_id] ~= nil end)
   item.was_manager = (places.all(s)[name] or {}).role == "manager" or id ~= nil and s.nodes[id].role == "manager"
-  item.role = (e.control or e.local_state == "locked" or item.was_manager) and "manager" or "worker"
+  local has_manager_state = e.control or e.local_state == "locked" or (e.startup or {}).role == "manager"
+  item.role = (has_manager_state or item.was_manager) and "manager" or "worker"
   return item
 end
 

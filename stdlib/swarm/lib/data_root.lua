@@ -2,7 +2,7 @@
 -- installation (https://github.com/caprover/caprover/issues/1339). Its old state can then return at any time, so such a machine
 -- counts as silent. `e` is an engine of the state.
 
-local script, text = library "common/disks.sh" .. library "swarm/read_data_root.sh", library "common/text"
+local disk_functions, script, text = library "common/disks.sh", library "swarm/read_data_root.sh", library "common/text"
 local lib = {}
 
 local function word(description) return { type = "string", description = description } end
@@ -18,7 +18,7 @@ lib.schema = { type = "map", evidence = true, keys = {
 
 -- → the disks, and the other roots as { path, node_id, peers, has_raft_log }; or nil
 local function read_signs(ctx, name, root, has_others)
-  local argv = list{ "sh", "-c", script, "quorate", root, has_others and "others" or nil }
+  local argv = list{ "sh", "-c", disk_functions .. script, "quorate", root, has_others and "others" or nil }
   local got = ctx.exec{ argv = argv, on = name, timeout = 20, reads = true }
   if not got.ok or not string.find(got.stdout, "end\n$") then return nil end
   local startup, disks, roots = library "swarm/startup", list{}, list{}
@@ -96,10 +96,20 @@ function lib.is_unused(ctx, name, root)
   return ctx.nodes[name].shell == "ssh" and ctx.exec{ argv = argv, on = name, timeout = 20, reads = true }.ok
 end
 
--- Call it after the stop of an engine. If the engine starts on another disk, the labels of the run's lock stay behind. The folder
--- of this volume can be on the new disk, where it would look like the lock of a stranger.
-function lib.carry_lock(ctx, name, root)
+local function mount_words(disk) return disk.file == "/etc/fstab" and list{ "mount" } or list{ "systemctl", "start" } end
+
+local function mount_command(disk) return table.concat(concat(mount_words(disk), list{ text.shell_word(disk.point) }), " ") end
+
+-- Call it after the stop of an engine, before any change of its files. It concerns an engine that has not used its disk:
+-- - If dockerd has bound its root onto itself, its stop unmounts the real disk instead (seen on Docker Engine 20.10.24).
+-- - The labels of the run's lock stay behind. Their folder can be on the disk, where it would look like the lock of a stranger.
+function lib.prepare_start(ctx, name, root)
   if not (library "swarm/last_probe".engine(name) or {}).is_folder_unused then return end
+  for _, disk in ipairs(read_signs(ctx, name, root) or {}) do
+    local done = ctx.exec{ argv = concat(mount_words(disk), list{ disk.point }), on = name, timeout = 60 }
+    ctx.log(name .. ": the stop of its engine has unmounted " .. disk.point .. ". " ..
+      (done.ok and "quorate has mounted it again" or "quorate could not mount it again (" .. tostring(done.message) .. ")"))
+  end
   ctx.exec{ argv = list{ "rm", "-rf", "--", root .. "/volumes/quorate-lock" }, on = name, timeout = 30 }
   ctx.carry_lock(name)
 end
@@ -123,10 +133,6 @@ function lib.list_signs(name, e)
   return concat(disks, map(e.elsewhere.others, function(other)
     return name .. ": its engine uses " .. e.elsewhere.root .. ", but " .. other .. " has the state of a node"
   end))
-end
-
-local function mount_command(disk)
-  return (disk.file == "/etc/fstab" and "mount " or "systemctl start ") .. text.shell_word(disk.point)
 end
 
 -- What a person must repair on these machines. No sentence starts an engine, because swarm/start has the guards for this.

@@ -1,7 +1,7 @@
 -- Finds the data that a service keeps on its machine, and whether the machine that replaces a node has this data. A folder that
 -- exists proves nothing: provisioning creates it, and so does any task that mounts the volume.
 
-local script = library "common/disks.sh" .. library "swarm/read_folders.sh"
+local disk_functions, script = library "common/disks.sh", library "swarm/read_folders.sh"
 local lib = {}
 
 -- ---- what a service keeps
@@ -50,7 +50,7 @@ end
 -- ---- what a machine has
 
 -- → the places to look at, as a list of { path, state, born }. The shell fills in those with a path.
-local function locate(name, mount, store)
+local function locate(name, mount, store, e)
   if mount.Type == "bind" then return list{ { path = (string.gsub(name, "[^/]*{{.*", "")) } } end
   if not store then return list{ { state = "unknown" } } end
   local function of(driver, options, volume)
@@ -60,13 +60,15 @@ local function locate(name, mount, store)
   end
   local found = map(lib.find_volumes(store, name), function(volume) return of(volume.Driver, volume.Options or {}, volume) end)
   local options = ((mount.VolumeOptions or {}).DriverConfig or {}).Options or {}
-  return found[1] and found or list{ options.device and of("local", options) or { state = "missing" } }
+  if found[1] then return found end
+  if options.device then return list{ of("local", options) } end
+  return list{ e.is_folder_unused and { path = e.root_dir .. "/volumes/" .. name .. "/_data" } or { state = "missing" } }
 end
 
 local function look(ctx, node, e, places)
   local folders = filter(places, "path")
   if #folders == 0 or e.swarm_dir == "unknown" then return end
-  local argv = concat(list{ "sh", "-c", script, "quorate" }, map(folders, "path"))
+  local argv = concat(list{ "sh", "-c", disk_functions .. script, "quorate" }, map(folders, "path"))
   local got = ctx.exec{ argv = argv, on = node, timeout = 20, reads = true }
   for number, state, born in string.gmatch(got.ok and got.stdout or "", "(%d+) (%l+) (%d+)\n") do
     local folder = folders[tonumber(number)]
@@ -94,7 +96,7 @@ end
 -- Judges the mounts on one machine. `mounts`: results of lib.list_mounts. `store`: its volumes by name, or false. `former`:
 -- { alive_at, has_left } of its old node. → { [name] = reason }, for those without the data. See lib.schema
 function lib.find_lacks(ctx, node, e, mounts, store, former)
-  local places = map(mounts, function(mount, name) return locate(name, mount, store) end)
+  local places = map(mounts, function(mount, name) return locate(name, mount, store, e) end)
   look(ctx, node, e, concat(table.unpack(values(places))))
   local is_old_machine = former.alive_at and (former.has_left or was_in_swarm(ctx, node, former.alive_at))
   local case = { has_joined = e.local_state ~= "inactive", alive_at = is_old_machine and former.alive_at or nil }

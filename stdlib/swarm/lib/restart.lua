@@ -49,11 +49,9 @@ function lib.around(ctx, with, change)
     end
     local stop = control.run(ctx, node, with.stop_command)
     local state, state_why = control.await_stopped(ctx, node, with.root, pids, 60, not stop.ok)
+    if state == "stopped" then library "swarm/data_root".prepare_start(ctx, node, with.root) end
     local changed = state == "stopped" and change()
-    if state == "stopped" then
-      interfaces.delete_stale(ctx, node)
-      library "swarm/data_root".carry_lock(ctx, node, with.root)
-    end
+    if state == "stopped" then interfaces.delete_stale(ctx, node) end
     if not changed then
       problem = "its engine has not stopped after " .. stop.command .. " (" .. tostring(stop.message or state_why) .. ")"
     elseif not changed.ok then

@@ -89,6 +89,7 @@ mount_as_printed() { "$lab" ssh "$1" "$(said repair | tr -s ' \n' ' ' | grep -oP
 	until_ 60 diagnoses swarm.data_elsewhere swarm.manager_unavailable '!swarm.stale_record'
 	names findings data.mount
 	refuses can-reset swarm/reset-node --input nodes=node3
+	add_to_fstab nofail node3 # these nodes have no systemd
 	"$lab" ssh node3 "mount --bind $(data_of node3){.disk,}"
 	diagnoses swarm.engine_stopped '!swarm.stale_record' '!swarm.data_elsewhere'
 	completes swarm/restart --input nodes=node3
