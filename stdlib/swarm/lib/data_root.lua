@@ -86,6 +86,7 @@ end
 local unused_script = [[
 [ "$(id -u)" = 0 ] && engines=$(grep -lsx dockerd /proc/[0-9]*/comm) || exit 1
 for engine in $engines; do
+  # shellcheck disable=SC3013 # POSIX.1-2024 has -ef, and so have dash and BusyBox.
   for file in "${engine%/comm}"/fd/*; do [ ! "$file" -ef "$1/volumes/metadata.db" ] || exit 1; done
 done
 ]]
