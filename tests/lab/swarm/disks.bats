@@ -40,12 +40,16 @@ add_to_fstab() {
 	for node in "${@:2}"; do "$lab" ssh "$node" "echo '$(data_of "$node").disk $(data_of "$node") none bind,$1 0 0' >/etc/fstab"; done
 }
 
-# A node's mounts end with its power, so the tests put the data back for good.
+# A node's mounts end with its power, so the tests put the data back for good. One node reboots at a time, because the overlay
+# can stay broken after a power cut of two managers (seen with Docker Engine 28.5.2).
 put_disk_back() {
 	local node
-	"$lab" kill "$@"
-	for node; do rm -r "$(data_of "$node")" && mv "$(data_of "$node")"{.disk,}; done
-	"$lab" start "$@"
+	for node; do
+		"$lab" kill "$node"
+		rm -r "$(data_of "$node")" && mv "$(data_of "$node")"{.disk,}
+		"$lab" start "$node"
+		until_ 90 docker_on "$node" node ls
+	done
 	until_ 90 recovered 3
 }
 
