@@ -30,9 +30,10 @@ q_list_disks() {
 q_resolve() { readlink -m "$1" 2>/dev/null || readlink -f "$1" || printf '%s\n' "$1"; }
 
 # A folder that is bound onto itself is no disk. dockerd does this with its data root, unless the mount below is shared (seen on
-# Docker Engine 20.10.24). The fields are those of proc_pid_mountinfo(5).
+# Docker Engine 20.10.24). The fields are those of proc_pid_mountinfo(5). The subvolumes of btrfs share their device.
 q_list_mounted() {
   awk '{ parent[$1] = $2; device[$1] = $3; root[$1] = $4; point[$1] = $5 }
+    match($NF, /subvolid=[0-9]+/) { device[$1] = $3 substr($NF, RSTART, RLENGTH) }
     function join(above, rest) { sub(/\/$/, "", above); return above rest }
     END {
       for (id in parent) {

@@ -62,3 +62,20 @@ cases:
   - name: a failure to force the new cluster is reported
     fail: { recover.force: failed }
     expect: { exit: 1, state: state.swarm.engines.node1.control }
+
+  - name: a standalone container is brought back
+    set: &with_proxy
+      swarm.engines.node1.standalone:
+        containers: [{ name: proxy, has_policy: true, networks: {} }]
+    expect: { order: [containers] }
+
+  - name: a standalone container that stays down is named
+    set: *with_proxy
+    happen: { containers: { swarm.engines.node1.standalone: null } }
+    fail: { containers: failed }
+    expect: { exit: 11, message: docker start proxy }
+
+  - name: a failed step is no failure if the containers run
+    set: *with_proxy
+    fail: { containers: failed }
+    expect: { exit: 0 }

@@ -36,6 +36,9 @@ inputs:
 state:
   swarm: { probe: swarm.cluster }
 
+vars:
+  containers: ${{ swarm.running_containers(state.swarm) }}
+
 preconditions:
   - id: no-election
     check: swarm.obstacle_to_rebuild(state.swarm) == ""
@@ -103,3 +106,15 @@ steps:
       grace: 1s
       keep_last_changes: ${{ inputs.keep_last_changes }}
       data_path_addr: ${{ inputs.data_path_addr }}
+
+  - id: containers
+    title: Revive ${{ swarm.describe_containers(vars.containers) }}, if down or disconnected
+    if: count(vars.containers) > 0
+    uses: swarm.restore_containers
+    with: { before: "${{ vars.containers }}" }
+    on_failure: continue
+
+postconditions:
+  - id: containers-back
+    check: swarm.describe_lost_containers(state.swarm, vars.containers) == ""
+    message: ${{ swarm.describe_lost_containers(state.swarm, vars.containers) }}

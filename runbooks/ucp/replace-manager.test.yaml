@@ -244,3 +244,15 @@ cases:
           problems: [{ kind: rejected, tasks: 1, what: a cause, next: an advice }] }
     fail: { services: timeout }
     expect: { exit: 11, message: "cannot run: web 1/2" }
+
+  - name: a standalone container is brought back
+    set: &with_proxy
+      swarm.engines.node1.standalone:
+        containers: [{ name: proxy, has_policy: true, networks: {} }]
+    expect: { order: [containers] }
+
+  - name: a standalone container that stays down is named
+    set: *with_proxy
+    happen: { containers: { swarm.engines.node1.standalone: null } }
+    fail: { containers: failed }
+    expect: { exit: 11, message: docker start proxy }

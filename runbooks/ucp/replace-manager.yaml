@@ -52,6 +52,9 @@ state:
   swarm: { probe: swarm.cluster }
   ucp: { probe: ucp.cluster }
 
+vars:
+  containers: ${{ swarm.running_containers(state.swarm) }}
+
 preconditions:
   - id: one-swarm
     check: not state.swarm.split
@@ -182,6 +185,13 @@ steps:
     uses: swarm.until_overlay_joined
     on_failure: continue
 
+  - id: containers
+    title: Revive ${{ swarm.describe_containers(vars.containers) }}, if down or disconnected
+    if: count(vars.containers) > 0
+    uses: swarm.restore_containers
+    with: { before: "${{ vars.containers }}" }
+    on_failure: continue
+
 postconditions:
   - id: data-in-place
     check: swarm.describe_waiting_data(state.swarm) == ""
@@ -196,3 +206,6 @@ postconditions:
     check: swarm.describe_new_failures(state.swarm, inputs.running_tasks) == ""
     message: ${{ swarm.describe_new_failures(state.swarm, inputs.running_tasks) }}
     fix: { advice: To find the cause or restart the tasks, runbook: swarm/repair-services }
+  - id: containers-back
+    check: swarm.describe_lost_containers(state.swarm, vars.containers) == ""
+    message: ${{ swarm.describe_lost_containers(state.swarm, vars.containers) }}

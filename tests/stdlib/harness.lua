@@ -236,7 +236,7 @@ function H.run()
       print("# " .. tostring(why):gsub("\n", "\n# "))
     end
   end
-  os.exit(bad == 0)
+  os.exit(bad == 0, true) -- this closes the variables of the test file
 end
 
 H.env = E

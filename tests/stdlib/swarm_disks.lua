@@ -60,6 +60,20 @@ test("noauto, a comment, a mounted disk and a disk elsewhere are no sign", funct
   end
 end)
 
+-- The lines have the form of proc_pid_mountinfo(5).
+test("a subvolume of btrfs is a mounted disk, but a folder that is bound onto itself is none", function()
+  for id, is_mounted in pairs{ ["257"] = true, ["256"] = false } do
+    local ctx = machine(fstab(T .. "/data", "subvol=data") .. " && printf '%s\\n' '1 0 0:30 /@ / rw - btrfs /dev/x rw,subvolid=256' " ..
+      "'2 1 0:30 /@" .. T .. "/data " .. T .. "/data rw - btrfs /dev/x rw,subvolid=" .. id .. "' >etc/mountinfo")
+    local exec = ctx.exec
+    function ctx.exec(call)
+      call.argv[3] = call.argv[3]:gsub("/proc/self/mountinfo", "/etc/mountinfo")
+      return exec(call)
+    end
+    same(is_mounted, examine(nil, nil, ctx).answers, id)
+  end
+end)
+
 local snap = "var/snap/docker/common/var-lib-docker"
 
 local function with_snap(more)
@@ -74,6 +88,19 @@ test("another data root counts only if its node may still be a manager", functio
   same(false, examine(with_snap(), {}).answers, "no engine knows a manager")
   same(nil, examine(with_snap(), { other = "10.0.0.2:2377" }).elsewhere)
   same(nil, examine("mkdir -p " .. snap .. "/swarm").elsewhere)
+end)
+
+test("another data root of a manager is a sign only for the swarm before its own", function()
+  local function read(id, known)
+    local all = { node1 = { answers = true, swarm_dir = "unknown", members = known },
+                  node2 = { answers = true, control = true, local_state = "active", swarm_dir = "present", root_dir = T .. "/data",
+                            node_id = id, members = { [id] = "10.0.0.2:2377" } } }
+    data_root.read_all(machine(with_snap()), all)
+    same(nil, all.node2.elsewhere)
+    return (all.node2.other_roots or {})[1]
+  end
+  same(T .. "/" .. snap, read("a", { [old_id] = "10.0.0.2:2377" }))
+  same(nil, read("b", { other = "10.0.0.2:2377" }))
 end)
 
 test("a copy that a move has left behind is no sign after a leave, but another installation is", function()
@@ -138,21 +165,78 @@ test("a folder has the data if it has entries before the join, or if the old nod
   same("empty", lack("mkdir db", { alive_at = future, is_from_image = true }))
 end)
 
-local arrival = E.library "swarm/arrival"
+local arrival, places, waiting_data = E.library "swarm/arrival", E.library "swarm/places", E.library "swarm/waiting_data"
+
+local function swarm_with(engine, place)
+  return { nodes = {}, engines = { new = engine }, places = { new = place },
+           services = { db = { constraints = { "node.labels.db==1" }, homes = list{}, volumes = list{ "/srv" } },
+                        bound = { constraints = { "node.id==old" }, homes = list{}, volumes = list{ "/srv" } } } }
+end
 
 local function decide(engine, place, join)
-  local s = { nodes = {}, engines = { new = engine }, places = { new = place },
-              services = { db = { constraints = { "node.labels.db==1" }, homes = list{}, volumes = list{ "/srv" } },
-                           bound = { constraints = { "node.id==old" }, homes = list{}, volumes = list{ "/srv" } } } }
-  local decision = arrival.decide(s, join or { node = "new" }, place)
+  local decision = arrival.decide(swarm_with(engine, place), join or { node = "new" }, place)
   return (decision.labels.db and "label" or "-") .. " " .. (decision.services[1] or "-"), decision.rest
 end
 
-test("a stored hold outlasts the data that appears later", function()
-  local verdict, rest = decide({ volumes = list{} }, { node_id = "old", labels = { db = "1" } })
-  same("- -", verdict)
-  same("- -", decide({ volumes = list{ "/srv" } }, rest))
-  same("label bound", decide({ volumes = list{ "/srv" } }, { node_id = "old", labels = { db = "1" } }))
+-- → a function that stores a place in the configs of a swarm, and returns the place that the swarm has afterwards
+local function open_store()
+  local ctx, configs, engine = machine("true"), list{}, {}
+  function engine.get() return engines.ok(E.copy(configs)) end
+  function engine.post(_, _, spec)
+    configs[1] = { ID = "c", CreatedAt = "2030-01-01T00:00:00Z", Spec = spec }
+    return engines.ok{}
+  end
+  function engine.delete() return engines.ok{} end
+  return function(place, record)
+    places.store(ctx, engine, "new", place, record)
+    return places.newest(places.list_configs(engine, "new"))
+  end
+end
+
+local empty, full = { volumes = list{} }, { volumes = list{ "/srv" } }
+local function first_place() return { node_id = "old", role = "worker", labels = { db = "1" }, alive_at = 1 } end
+
+-- The place of the node `id`, which has no labels, before its leave. The machine lacks the data.
+local function before_leave(id, place)
+  local s = swarm_with(empty, place)
+  s.nodes[id] = { name = "new", role = "manager", labels = {} }
+  return waiting_data.add_holds(s, "new", places.for_rejoin(id, s.nodes[id], {}))
+end
+
+local function is_held(place)
+  local verdict, rest = decide(full, place, { node = "new", left = true })
+  return verdict == "- -" and rest ~= nil and rest.held.db and rest.held_ids.old or false
+end
+
+test("a stored hold outlasts the data that appears later, a demotion and a leave", function()
+  same("label bound", decide(full, first_place()))
+  local store = open_store()
+  local place = store((select(2, decide(empty, first_place()))))
+  for _, step in ipairs{ "join", "demotion", "leave" } do
+    same(true, is_held(place), step)
+    place = store(before_leave("second", place))
+  end
+end)
+
+test("a leave does not hide that a machine has joined by hand without its data", function()
+  local store = open_store()
+  same(true, is_held(store(before_leave("second", store(first_place())))))
+end)
+
+test("a label that a person has set is no longer held, but the record of an earlier node changes nothing", function()
+  local store, record = open_store(), { CreatedAt = "2020-01-01T00:00:00Z" }
+  store((select(2, decide(empty, first_place()))))
+  same(true, store({ node_id = "earlier", role = "worker", labels = { db = "1" }, alive_at = 0 }, record).held.db)
+  same(nil, store({ node_id = "second", role = "worker", labels = { db = "1" }, alive_at = 2 }, record).held)
+end)
+
+test("a hold stays if the swarm does not list its services", function()
+  local place = select(2, decide(empty, first_place()))
+  local s = swarm_with(full, place)
+  s.services, place.labels.zone = E.unobserved("no answer"), "b"
+  local decision = arrival.decide(s, { node = "new", left = true }, place)
+  same("zone", table.concat(E.keys(decision.labels), " "))
+  same(true, is_held(decision.rest))
 end)
 
 test("a folder that quorate cannot see holds nothing back on a machine that the run has made leave", function()
@@ -162,6 +246,6 @@ test("a folder that quorate cannot see holds nothing back on a machine that the 
   same("- -", decide({ volumes = list{}, lacks = { ["/srv"] = "empty" } }, place, { node = "new", left = true }))
 end)
 
-test("the temporary folder can be removed", function() same(true, select(2, sh("rm -r " .. T))) end)
+local _ <close> = setmetatable({}, { __close = function() sh("rm -r " .. T) end })
 
 H.run()

@@ -53,6 +53,17 @@ test("a task of another swarm is a fault, and chooses the backup", function()
   same("quiet", diagnose(function(s, _, files) add_stray(s, "new") files[1] = nil end), "a removed node of this swarm")
 end)
 
+test("an empty swarm gets the offer of a backup if no shell can read the ID of the running tasks", function()
+  local function with_stray(of)
+    return diagnose(function(s, f)
+      s.services, f.node, f.address, f.engine_id = {}, nil, nil, nil
+      add_stray(s, of)
+    end)
+  end
+  same("fault old.tgz", with_stray(nil))
+  same("fault swarm/reset-node", with_stray("third"))
+end)
+
 test("saved tasks stay a fault until their services exist", function()
   local s = { cluster = { id = "new" }, quorum = { held = true }, services = { panel = {} },
               engines = { node2 = { saved_tasks = list{ "/d/t" }, only_copies = { ["/d/t"] = list{ "shop" } } } } }

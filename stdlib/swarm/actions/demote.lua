@@ -23,7 +23,7 @@ local function id_of(state, with) return with.node_id or swarm.node_id(state.swa
 local function find_place(s, id, with)
   local n = with.rejoin and s.nodes[id]
   if not n or not n.name or n.role ~= "manager" then return nil end
-  return n.name, places.for_rejoin(id, n, {})
+  return n.name, library "swarm/waiting_data".add_holds(s, n.name, places.for_rejoin(id, n, {}))
 end
 
 return action {

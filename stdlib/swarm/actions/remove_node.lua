@@ -24,7 +24,8 @@ local function removed(state, with)
   local s, id = state.swarm, with.node_id
   local place = s.nodes[id] and places.for_removal(s, with, s.nodes[id])
   if not demoted(state, id) then return false end
-  if place and not places.all(s)[with.name] then places.predict(s, with.name, place) end
+  local old = places.all(s)[with.name or ""]
+  if place and (not old or places.succeeds(place, old)) then places.predict(s, with.name, place) end
   s.nodes[id] = nil
   return true
 end

@@ -6,7 +6,10 @@ local findings = {}
 -- For a swarm without services, a backup needs no proof that it is of these machines. They can be new.
 local function find_any_backup(s, files, strays)
   if not unused.is_unused(s) then return nil end
-  if next(strays) ~= nil then return find(files, function(f) return not f.cluster_id end) end
+  local has_unknown_id = any(strays, function(e) return not e.tasks_of end)
+  if next(strays) ~= nil then
+    return find(files, function(f) return not f.cluster_id or has_unknown_id and f.cluster_id ~= s.cluster.id end)
+  end
   return files[1] and files[1].cluster_id and files[1].cluster_id ~= s.cluster.id and files[1] or nil
 end
 
@@ -125,10 +128,10 @@ findings.replaced = finding {
                        fix = list{ { advice = "If you have a backup", runbook = "swarm/restore", inputs = { file = "FILE" } } } }
       found.fix = library "swarm/repairs".reset(names)
     end
-    local leader = s.engines[swarm.leader_name(s)] or {}
-    if leader.elsewhere then
-      table.insert(found.evidence, "The old swarm can be intact on the disk " .. leader.elsewhere.disks[1].point)
-      found.advice, found.fix = library "swarm/data_root".advise(s.engines, list{ swarm.leader_name(s) }), nil
+    local sign, advice = library "swarm/data_root".find_hidden_swarm(s)
+    if sign then
+      table.insert(found.evidence, sign)
+      found.advice, found.fix = advice, nil
     end
     return list{ found }
   end,

@@ -65,6 +65,8 @@ local function describe_wanted_machine(case)
 end
 
 local function need_engine(case)
+  local sign, advice = library "swarm/data_root".find_hidden_swarm(case.s)
+  if sign then return sign .. ". " .. advice end
   if case.e.answers then return library "swarm/data_root".describe_obstacle(case.name, case.e) end
   local danger = library "swarm/startup".danger(case.s, case.name)
   if danger then return danger .. ". Or set up " .. describe_wanted_machine(case) end

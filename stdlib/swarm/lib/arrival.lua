@@ -16,14 +16,21 @@ end
 function lib.decide(s, join, place)
   local wanted, old_id = places.complete(join, place), (place or {}).node_id
   local labels, held, waiting = waiting_data.divide(s, join.node, bare_record(s, join), wanted.labels)
-  if join.left and not seen(s, "services") then labels, held = wanted.labels or {}, {} end -- the machine has its old disk
+  local is_blind, stored = not seen(s, "services"), place or {}
+  local function is_stored(_, key) return (stored.held or {})[key] ~= nil end
+  if join.left and is_blind then -- the machine has its old disk
+    held = filter(wanted.labels or {}, is_stored)
+    labels = filter(wanted.labels or {}, function(_, key) return not held[key] end)
+  end
   local free, blocked = waiting_data.list_bound(s, join.node, old_id ~= (s.engines[join.node] or {}).node_id and old_id, join.left)
-  local notes = map(blocked, function(service) return waiting_data.describe_blocked(s, join.node, service) end)
+  local notes = map(keys(blocked), function(service) return waiting_data.describe_blocked(s, join.node, service) end)
   notes[#notes + 1] = next(held) and waiting_data.describe_held(s, join.node, held, waiting)
+  local held_ids = is_blind and stored.held_ids or waiting_data.collect_ids(blocked)
+  local rest = { node_id = old_id, role = join.role or "manager", labels = held, availability = "active", is_due = false,
+                 alive_at = stored.alive_at, held_ids = held_ids,
+                 held = map(is_blind and filter(held, is_stored) or held, function() return true end) }
   return { labels = labels, availability = wanted.availability or "active", services = free, notes = notes,
-           rest = notes[1] and { node_id = old_id, role = join.role or "manager", labels = held, availability = "active",
-                                 is_due = false, alive_at = (place or {}).alive_at, holds_id = #blocked > 0 or nil,
-                                 held = seen(s, "services") and map(held, function() return true end) } }
+           rest = (notes[1] or held_ids) and rest or nil }
 end
 
 -- Whether a record lacks the labels or the availability of a decision.

@@ -14,6 +14,9 @@ lib.schema = { type = "map", evidence = true, keys = {
   others = { type = "list", of = word("path"), description = "other data roots with the state of a node" } },
   description = "set if the data of the engine can be elsewhere. `answers` is then false, unless the engine is in a swarm" }
 
+lib.other_roots_schema = { type = "list", of = word("path"), evidence = true,
+  description = "of a manager: the other data roots with the state of a node" }
+
 -- ---- reading
 
 -- → the disks, and the other roots as { path, node_id, peers, has_raft_log }; or nil
@@ -55,23 +58,31 @@ local function silence(e, found)
            elsewhere = found }
 end
 
-local has_its_disks = {} -- by name: the node ID with which a member had them. A process asks each member only once
+local of_members = {} -- by name: { node_id, roots } of a member that had its disks. A process asks each member only once
+
+-- The other roots that would count if the swarm of this manager ended.
+local function list_other_roots(e, roots, managers)
+  local rest = filter(managers, function(_, id) return not (e.members or {})[id] end)
+  local paths = unique(map(filter(roots, function(other) return may_be_needed(other, rest) end), "path"))
+  return paths[1] and paths
+end
 
 -- → the engine, with the value of `elsewhere`
 local function examine(ctx, name, e, managers)
   local root = (e.startup or {}).root or e.swarm_dir ~= "unknown" and e.root_dir
   local is_outside = not e.answers or e.local_state == "inactive"
-  if not root or (e.startup or {}).is_masked or not is_outside and has_its_disks[name] == (e.node_id or "") then return e end
-  local disks, roots = read_signs(ctx, name, root, is_outside and not (e.startup or {}).node_id)
+  if not root or (e.startup or {}).is_masked then return e end
+  local known = not is_outside and of_members[name]
+  local disks, roots = list{}, known and known.node_id == e.node_id and known.roots
+  if not roots then disks, roots = read_signs(ctx, name, root, e.control or is_outside and not (e.startup or {}).node_id) end
   if not disks then
     if e.swarm_dir == "empty" then e.swarm_dir = "unknown" end
     return e
   end
-  local others = map(filter(roots, function(other) return may_be_needed(other, managers) end), "path")
-  if #disks + #others == 0 then
-    has_its_disks[name] = not is_outside and (e.node_id or "") or nil
-    return e
-  end
+  of_members[name] = not is_outside and #disks == 0 and { node_id = e.node_id, roots = roots } or nil
+  e.other_roots = not is_outside and list_other_roots(e, roots, managers) or nil
+  local others = map(filter(roots, function(other) return is_outside and may_be_needed(other, managers) end), "path")
+  if #disks + #others == 0 then return e end
   e.elsewhere = { root = root, disks = disks, others = unique(others) }
   return is_outside and silence(e, e.elsewhere) or e
 end
@@ -152,6 +163,16 @@ function lib.advise(engines, names)
       "installation, and for a changed data-root in daemon.json. If that state is obsolete, rename its folder swarm instead"
   end
   return table.concat(r, ". ")
+end
+
+-- A person can have created the present swarm because the engine had started without its data. → the sign and the advice, or nil
+function lib.find_hidden_swarm(s)
+  local name = swarm.has_quorum(s) and swarm.leader_name(s)
+  local e = s.engines[name or ""] or {}
+  local found = e.elsewhere or e.other_roots and { disks = list{}, others = e.other_roots }
+  if not found then return nil end
+  return "The old swarm can be intact " .. (found.disks[1] and "on the disk " .. found.disks[1].point or "in " .. found.others[1]) ..
+    " of " .. name, lib.advise({ [name] = { elsewhere = found } }, list{ name })
 end
 
 -- Why a run must not take this engine out of its swarm, or nil. It would count as silent afterwards.

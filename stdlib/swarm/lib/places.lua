@@ -8,7 +8,7 @@ local swarm_lib = library "swarm"
 local lib = {}
 
 local prefix = "quorate.place."
-local label_prefix, held_prefix = prefix .. "label.", prefix .. "held."
+local label_prefix, held_prefix, held_id_prefix = prefix .. "label.", prefix .. "held.", prefix .. "held_id."
 local list_path = "/configs?filters=%7B%22label%22%3A%5B%22" .. prefix .. "node%22%5D%7D"
 local content = "U2VlIHRoZSBsYWJlbHMuCg==" -- "See the labels." A config must not be empty
 local due_ms = 24 * 3600 * 1000 -- later, the machine may have been retired
@@ -22,7 +22,8 @@ lib.schema = { type = "map", evidence = true, description = "what the swarm keep
   role = text("manager or worker"), availability = text("active, pause, drain"),
   labels = { type = "map", of = text("value"), description = "node labels" },
   held = { type = "map", of = { type = "boolean" }, description = "the keys of the labels that only a person may set" },
-  holds_id = { type = "boolean", description = "only a person may give the new node ID to the services with data" },
+  held_ids = { type = "map", of = { type = "boolean" }, description = "former node IDs. Only a person may give the new ID to " ..
+    "their services with data" },
   alive_at = { type = "integer", description = "a time at which the former node has still worked, in ms since 1970" },
   has_left = { type = "boolean", description = "quorate has made the former node leave at this time" },
   address = text("the address with which a move wants the machine to join"),
@@ -85,15 +86,27 @@ function lib.for_removal(s, with, record)
   return (place.is_due or lib.describe(place) or has_services) and place or nil
 end
 
--- A node whose join has not finished lacks the settings of the node before it.
+-- A node whose join has not finished lacks the settings of the node before it. Each hold outlasts the place that has stored it,
+-- unless the node has got the label from a person.
 local function inherit(place, old)
-  if not old or old.node_id == place.node_id then return place end
-  local r = lib.complete(place, old)
+  if not old then return place end
+  local r = copy(old.node_id == place.node_id and place or lib.complete(place, old))
   for key in pairs(old.held or {}) do
-    r.held = r.held or {}
-    r.held[key] = place.labels[key] == nil or r.held[key]
+    if place.labels[key] == nil then
+      r.held = r.held or {}
+      r.labels[key], r.held[key] = old.labels[key], true
+    end
+  end
+  for id in pairs(old.held_ids or {}) do
+    r.held_ids = r.held_ids or {}
+    r.held_ids[id] = true
   end
   return r
+end
+
+-- Whether `place` is that of a later node of the machine than `old`.
+function lib.succeeds(place, old)
+  return place.node_id ~= old.node_id and (old.alive_at or math.huge) < (place.alive_at or 0)
 end
 
 -- For effects: sets the place of a machine, or removes it.
@@ -124,22 +137,26 @@ end
 
 local function decode(config)
   local stored = config.Spec.Labels
-  local own, held = read_below(stored, prefix), map(read_below(stored, held_prefix), function() return true end)
+  local function read_set(start)
+    local set = map(read_below(stored, start), function() return true end)
+    return next(set) and set
+  end
+  local own = read_below(stored, prefix)
   return { config = config.Spec.Name, node_id = own.node_id, role = own.role, labels = read_below(stored, label_prefix),
-           availability = own.availability, is_due = own.due == "true", held = next(held) and held, address = own.address,
-           holds_id = own.holds_id == "true" or nil, has_left = own.left == "true" or nil,
+           availability = own.availability, is_due = own.due == "true", held = read_set(held_prefix), address = own.address,
+           held_ids = read_set(held_id_prefix), has_left = own.left == "true" or nil,
            alive_at = math.tointeger(tonumber(own.alive_at or "")) }
 end
 
 local function encode(name, place)
   local stored = {}
   for key, value in pairs{ node = name, node_id = place.node_id, role = place.role, availability = place.availability,
-                           due = place.is_due, holds_id = place.holds_id, left = place.has_left, alive_at = place.alive_at,
-                           address = place.address } do
+                           due = place.is_due, left = place.has_left, alive_at = place.alive_at, address = place.address } do
     stored[prefix .. key] = tostring(value)
   end
   for key, value in pairs(place.labels) do stored[label_prefix .. key] = value end
   for key in pairs(place.held or {}) do stored[held_prefix .. key] = "true" end
+  for id in pairs(place.held_ids or {}) do stored[held_id_prefix .. id] = "true" end
   return stored
 end
 
@@ -182,15 +199,16 @@ function lib.delete(engine, configs)
   return nil
 end
 
--- Stores a place. With `record`, a place that is newer than this record stays. A swarm that refuses configs must not block a
--- repair, and the journal still has the facts.
+-- Stores a place. With `record`, a place that is newer than this record stays, unless it is that of an earlier node. A swarm
+-- that refuses configs must not block a repair, and the journal still has the facts.
 function lib.store(ctx, engine, name, place, record)
   local why
   local is_stored = swarm_lib.poll(ctx, 15, 1, function()
     local old, problem = lib.list_configs(engine, name)
     why = problem
     if not old then return false end
-    if record and #old > 0 and created(old[#old]) >= created(record) then return true end
+    local is_newer = record and #old > 0 and created(old[#old]) >= created(record)
+    if is_newer and not lib.succeeds(place, lib.newest(old)) then return true end
     local title = "quorate-place-" .. string.gsub(string.sub(name, 1, 30), "%W", "-") .. "-" .. ctx.now()
     local labels = encode(name, inherit(place, lib.newest(old)))
     local made = engine:post("/configs/create", { Name = title, Labels = labels, Data = content }, options)

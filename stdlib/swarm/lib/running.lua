@@ -20,7 +20,8 @@ lib.schema = { type = "map", evidence = true, description = "set if containers r
     name = word("name of the container"), has_policy = { type = "boolean", description = "it has a restart policy" },
     networks = { type = "map", description = "its overlay networks, by name", of = { type = "map", keys = {
       aliases = { type = "list", of = word("name"), description = "its other names there" },
-      address = word("its IPv4 address") } } } } } } } }
+      address = word("its IPv4 address"),
+      is_fixed = { type = "boolean", description = "a person has chosen this address. Unknown without a root shell" } } } } } } } } }
 
 -- ---- reading
 
@@ -61,6 +62,30 @@ local function inspect_new(ctx, engine, listed)
   end
 end
 
+-- Arguments: ROOT ID... In an overlay network, the API shows each address as chosen. Only the file of the container tells them
+-- apart (IPAMOperational in daemon/network/settings.go of moby; seen on Docker Engine 20.10.24 and 28.5.2).
+local addresses_script = [[
+cd "$1/containers" && shift || exit
+for id; do grep -oE '"IPAddress":"[0-9.]+"|"IPAMOperational":[a-z]+' "$id/config.v2.json" | tr -d '\n'; echo; done
+]]
+
+-- Sets `fixed` in the entries of `inspected`: { [address] = whether a person has chosen it }
+local function read_fixed_addresses(ctx, name, e, listed)
+  local ids = map(filter(listed, function(c)
+    return inspected[c.Id] and not inspected[c.Id].fixed and next(list_networks(c, {})) ~= nil
+  end), "Id")
+  if #ids == 0 or e.swarm_dir == "unknown" then return end
+  local argv = concat(list{ "sh", "-c", addresses_script, "quorate", e.root_dir }, ids)
+  local got = ctx.exec{ argv = argv, on = name, timeout = 20, reads = true }
+  local lines = string.gmatch(got.ok and got.stdout or "", "([^\n]*)\n")
+  for _, id in ipairs(ids) do
+    inspected[id].fixed = {}
+    for addr, is_dynamic in string.gmatch(lines() or "", '"([%d.]+)""IPAMOperational":(%l+)') do
+      inspected[id].fixed[addr] = is_dynamic == "false"
+    end
+  end
+end
+
 local function read_engine(ctx, name, e)
   local engine = ctx.docker(name)
   local got = engine:get("/containers/json", options)
@@ -75,10 +100,12 @@ local function read_engine(ctx, name, e)
     return any(c.Ports or {}, function(port) return port.PublicPort and not contains({ "127.0.0.1", "::1" }, port.IP or "") end)
   end) or nil
   inspect_new(ctx, engine, listed)
+  read_fixed_addresses(ctx, name, e, listed)
   local containers = list{}
   for _, c in ipairs(listed) do
     local facts = inspected[c.Id] or { has_policy = true, aliases = {} } -- lib.restore reads the policy again
     local own = { name = standalone.name_of(c), has_policy = facts.has_policy, networks = list_networks(c, facts.aliases) }
+    for _, network in pairs(own.networks) do network.is_fixed = (facts.fixed or {})[network.address] end
     local is_detached = next((c.NetworkSettings or {}).Networks or {}) == nil -- as after a leave
     containers[#containers + 1] = (own.has_policy or next(own.networks) or is_detached) and own or nil
   end
@@ -113,10 +140,11 @@ end
 
 local function connect_command(name, network, wanted)
   local aliases = table.concat(map(wanted.aliases, function(alias) return "--alias " .. text.shell_word(alias) .. " " end))
-  return "docker network connect " .. aliases .. text.shell_word(network) .. " " .. name
+  return "docker network connect " .. (wanted.is_fixed and "--ip " .. wanted.address .. " " or "") .. aliases ..
+    text.shell_word(network) .. " " .. name
 end
 
--- The swarm can have given the old address to a task.
+-- The engine keeps an address that it is given. If a task has it later, the container does not start. So only a fixed one is given.
 local function connect(ctx, node, name, network, wanted, is_attached)
   local engine, path = ctx.docker(node), "/networks/" .. docker.quoted(network)
   local function attach(addr)
@@ -124,11 +152,11 @@ local function connect(ctx, node, name, network, wanted, is_attached)
     return engine:post(path .. "/connect", { Container = name, EndpointConfig = next(settings) and settings }, { timeout = 60 })
   end
   if is_attached then engine:post(path .. "/disconnect", { Container = name }, { timeout = 60 }) end
-  local has_old_address = attach(wanted.address).ok
+  local has_old_address = wanted.is_fixed and attach(wanted.address).ok
   local done = has_old_address and { ok = true } or attach(nil)
   if not done.ok then return "lacks the network " .. network .. " (" .. swarm_lib.silence(done) .. ")" end
   ctx.log(node .. ": quorate has connected " .. name .. " to " .. network .. " again" ..
-    (has_old_address and "" or ", without its old address " .. wanted.address))
+    ((has_old_address or wanted.is_fixed == false) and "" or ", without its old address " .. wanted.address))
 end
 
 -- The swarm has a task for each attachment of a standalone container. → { ["CONTAINER NETWORK"] = true }, and the names of the

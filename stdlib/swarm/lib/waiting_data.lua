@@ -74,19 +74,6 @@ function lib.divide(s, name, record, labels)
   return given, held, services
 end
 
--- Adds to the place of a node that leaves the labels of older records that must wait. The leave would hide their age.
-function lib.add_holds(s, name, place)
-  local own = s.nodes[place.node_id]
-  for id, old in pairs(own and seen(s, "services") and s.nodes or {}) do
-    local is_older = old.name == name and id ~= place.node_id
-    for key, value in pairs(is_older and select(2, lib.divide(s, name, own, (places.find_missing(own, old)))) or {}) do
-      place.held = place.held or {}
-      place.labels[key], place.held[key] = value, true
-    end
-  end
-  return place
-end
-
 -- Sentences about a result of lib.divide, without the last full stop.
 function lib.describe_held(s, name, held, services)
   local others, parts = {}, map(take(services, 5), function(service) return describe_lack(s, name, service) end)
@@ -115,14 +102,44 @@ function lib.describe_empty_start(s, name, record)
     " there"
 end
 
--- The services that are bound to the former node ID of a machine. → those that can follow it, and those that lack their data
+-- The services that are bound to a former node ID of a machine. → those that can follow `old_id`, and those that lack their data
+-- or are held, as { [service] = ID }
 function lib.list_bound(s, name, old_id, has_left)
-  local free, blocked, place = list{}, list{}, place_of(s, name)
+  local free, blocked = list{}, {}
+  for id in pairs(place_of(s, name).held_ids or {}) do
+    for _, service in ipairs(placement.list_bound(s, id)) do blocked[service] = s.services[service].volumes and id end
+  end
   for _, service in ipairs(placement.list_bound(s, old_id)) do
-    local is_held = place.holds_id and place.node_id == old_id and s.services[service].volumes
-    table.insert((is_held or #lib.find_missing(s, name, s.services[service], has_left) > 0) and blocked or free, service)
+    if #lib.find_missing(s, name, s.services[service], has_left) > 0 then blocked[service] = old_id end
+    free[#free + 1] = not blocked[service] and service or nil
   end
   return free, blocked
+end
+
+-- The value of `held_ids` for the second result of lib.list_bound, or nil.
+function lib.collect_ids(blocked, ids)
+  for _, id in pairs(blocked) do
+    ids = ids or {}
+    ids[id] = true
+  end
+  return ids
+end
+
+-- Adds to the place of a node that will leave what must wait of the nodes before it. The leave would hide the age of the data.
+function lib.add_holds(s, name, place)
+  local own = s.nodes[place.node_id]
+  if not own or not seen(s, "services") then return place end
+  local former, stored = filter(s.nodes, function(n) return n.name == name end), place_of(s, name)
+  if stored.node_id then former[stored.node_id] = stored end
+  former[place.node_id] = nil
+  for id, old in pairs(former) do
+    for key, value in pairs((select(2, lib.divide(s, name, own, (places.find_missing(own, old)))))) do
+      place.held = place.held or {}
+      place.labels[key], place.held[key] = value, true
+    end
+    place.held_ids = lib.collect_ids(select(2, lib.list_bound(s, name, id)), place.held_ids)
+  end
+  return place
 end
 
 function lib.describe_blocked(s, name, service)
@@ -141,9 +158,9 @@ function lib.list_held(s)
       r[#r + 1] = next(held) and { name = name, services = services, labels = held,
                                     text = lib.describe_held(s, name, held, services),
                                     command = swarm.label_command(not n.shared_host and n.host or shown_id, held) }
-      for _, service in ipairs((select(2, lib.list_bound(s, name, place.node_id)))) do
+      for service, old_id in pairs((select(2, lib.list_bound(s, name, place.node_id)))) do
         r[#r + 1] = { name = name, services = list{ service }, text = lib.describe_blocked(s, name, service),
-                      command = placement.rebind_command(service, s.services[service], place.node_id, shown_id) }
+                      command = placement.rebind_command(service, s.services[service], old_id, shown_id) }
       end
     end
   end

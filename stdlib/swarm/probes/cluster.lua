@@ -452,7 +452,7 @@ return probe {
       hangs = evidence(flag("dockerd runs on the machine, but does not answer. `refuses` is then set, too")),
       raft_log = library "swarm/survivor_logs".schema, leftovers = library "swarm/leftovers".schema,
       stored_logs = library "swarm/leftovers".stored_logs_schema, reach = library "swarm/reach".schema,
-      elsewhere = library "swarm/data_root".schema,
+      elsewhere = library "swarm/data_root".schema, other_roots = library "swarm/data_root".other_roots_schema,
       is_folder_unused = evidence(flag("the engine has started before its disk was mounted, and does not use this disk yet")),
       has_old_root = evidence(flag("the engine trusts another root CA than its swarm has")),
       stored_id = evidence(text("node ID of a locked engine, from its files. `members` is then from its files, too")),

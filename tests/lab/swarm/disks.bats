@@ -143,3 +143,21 @@ mount_as_printed() { "$lab" ssh "$1" "$(said repair | tr -s ' \n' ' ' | grep -oP
 	until_ 30 tasks_run web 1
 	same "" docker_on node1 volume ls -q
 }
+
+@test "no restore ends a new swarm while the old one is intact in another data root" {
+	[[ -e $(data_of node1)/engine-id ]] || skip "without an engine-id, the other root looks like the rest of a move"
+	mkdir "$QUORATE_LAB/backups"
+	echo 'backups: { folder: backups }' >>"$QUORATE_LAB/site.yaml"
+	file=$QUORATE_LAB/backups/night.tgz
+	completes swarm/backup --input "file=$file" --input outage=true --accept-risk swarm.held_quorum
+	"$lab" kill node1
+	mv "$(data_of node1)"{.disk,.old} && rm -r "$(data_of node1)"
+	"$lab" start node1
+	"$lab" ssh node1 ": >/etc/fstab && mkdir /opt/docker && mount --bind $(data_of node1).old /opt/docker"
+	docker_on node1 swarm init --advertise-addr "$(address_of node1)"
+	diagnoses swarm.replaced
+	names findings /opt/docker
+	quorate_as run run swarm/restore --input "file=$file" --yes
+	exits run 3
+	names run /opt/docker
+}

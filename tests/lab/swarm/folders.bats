@@ -92,3 +92,21 @@ replace_worker() {
 	names run db=1
 	same "" containers db
 }
+
+@test "the hold of a manager outlasts its next demotion and leave" {
+	lab_up 3 --ssh
+	"$lab" ssh node2 "mkdir $folder"
+	docker_on node1 node update --label-add db=1 node2
+	service db node.labels.db==1 "type=bind,source=$folder"
+	service bound "node.id==$(swarm_of node2 .NodeID)" "type=bind,source=$folder"
+	runs_again db bound
+	replace_worker "mkdir $folder"
+	for run in replace-manager 'reset-node --input nodes=node2'; do
+		# shellcheck disable=SC2086 # a runbook and its inputs
+		quorate_as run run swarm/$run --yes
+		exits run 11
+		names run db=1 'bound stays bound'
+		same "" labels
+		"$lab" ssh node2 "touch $folder/new"
+	done
+}

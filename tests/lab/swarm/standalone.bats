@@ -83,12 +83,15 @@ engine_process() { "$lab" ssh node2 pidof dockerd; }
 @test "a standalone container has its overlay network again after a reset and after a force" {
 	reaches() { docker_on "$1" exec "$2" busybox ping -c 1 -W 2 "$3"; }
 	lab_up 3 --ssh
-	docker_on node1 network create -d overlay --attachable edge
+	docker_on node1 network create -d overlay --attachable --subnet 10.7.0.0/24 edge
+	start fixed --network edge --ip 10.7.0.99
 	docker_on node1 run -d --name cache --restart always --network edge --network-alias store lab/sleep
 	start front --restart always --network edge --network-alias www
 	completes swarm/reset-node --input nodes=node2
 	until_ 30 reaches node2 front store
 	until_ 30 reaches node1 cache www
+	until_ 30 reaches node1 cache 10.7.0.99
+	grep -q '"IPAMOperational":true' "$QUORATE_LAB/node2/data/containers/$(docker_on node2 inspect -f '{{.Id}}' front)/config.v2.json"
 
 	"$lab" kill node2 node3
 	replace node2 node3
