@@ -65,7 +65,7 @@ local function describe_wanted_machine(case)
 end
 
 local function need_engine(case)
-  local sign, advice = library "swarm/data_root".find_hidden_swarm(case.s)
+  local sign, advice = library "swarm/data_root".find_hidden_swarm(case.present)
   if sign then return sign .. ". " .. advice end
   if case.e.answers then return library "swarm/data_root".describe_obstacle(case.name, case.e) end
   local danger = library "swarm/startup".danger(case.s, case.name)
@@ -165,7 +165,8 @@ restoring.restore_needs = func {
   call = function(state, inputs, site, run)
     local s, node = unused.without(state.swarm, swarm.replaceable_swarm(state.swarm, state.backup).id), site.nodes[inputs.node]
     local case = { s = s, backup = state.backup, inputs = inputs, name = inputs.node, e = s.engines[inputs.node] or {},
-                   node = node, new = swarm.address_after_restore(inputs.address, node), needs_shell = not run.rehearsal }
+                   node = node, new = swarm.address_after_restore(inputs.address, node), needs_shell = not run.rehearsal,
+                   present = state.swarm }
     local open, texts, lacks_machine = {}, list{}, false
     for _, need in ipairs(needs) do
       local found = not (lacks_machine and need.is_of_machine) and need.find(case) or nil

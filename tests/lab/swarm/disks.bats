@@ -158,6 +158,6 @@ mount_as_printed() { "$lab" ssh "$1" "$(said repair | tr -s ' \n' ' ' | grep -oP
 	diagnoses swarm.replaced
 	names findings /opt/docker
 	quorate_as run run swarm/restore --input "file=$file" --yes
-	exits run 3
+	exits run 4
 	names run /opt/docker
 }
