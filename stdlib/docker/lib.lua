@@ -255,7 +255,9 @@ end
 -- `cluster_id` is the ID of the swarm, and `managers` the number of its managers, if the files show them.
 function lib.read_archive(ctx, file, renamed)
   local paths = renamed and list{ renamed .. "/docker-state.json" } or state_files
-  local function beside(file_name) return map(paths, function(name) return (string.gsub(name, "docker%-state%.json$", file_name)) end) end
+  local function beside(file_name)
+    return map(paths, function(name) return (string.gsub(name, "docker%-state%.json$", file_name)) end)
+  end
   local wanted = { swarm_key = beside("certificates/swarm-node.key"), certificate = beside("certificates/swarm-node.crt"),
                    peers = beside("state.json") }
   local a = ctx.archive(file, { members = concat(paths, table.unpack(values(wanted))) })

@@ -192,8 +192,9 @@ completes() {
 	exits run 0
 }
 
-# rejoin_gossip NAME: follows the advice if a force of the run NAME has left its engine outside the gossip, which happens on a busy
-# machine. It restarts the engine with the printed runbook. If the run has stopped for this, NAME gets the status of its resume.
+# rejoin_gossip NAME: follows the advice if a force of the run NAME has left its engine outside the gossip, which happens on a
+# busy machine. It restarts the engine with the printed runbook. If the run has stopped for this, NAME gets the status
+# of its resume.
 rejoin_gossip() {
 	local text node run
 	text=$(said "$1" | tr -s ' \n' ' ')

@@ -63,7 +63,8 @@ end)
 -- The lines have the form of proc_pid_mountinfo(5).
 test("a subvolume of btrfs is a mounted disk, but a folder that is bound onto itself is none", function()
   for id, is_mounted in pairs{ ["257"] = true, ["256"] = false } do
-    local ctx = machine(fstab(T .. "/data", "subvol=data") .. " && printf '%s\\n' '1 0 0:30 /@ / rw - btrfs /dev/x rw,subvolid=256' " ..
+    local ctx = machine(fstab(T .. "/data", "subvol=data") ..
+      " && printf '%s\\n' '1 0 0:30 /@ / rw - btrfs /dev/x rw,subvolid=256' " ..
       "'2 1 0:30 /@" .. T .. "/data " .. T .. "/data rw - btrfs /dev/x rw,subvolid=" .. id .. "' >etc/mountinfo")
     local exec = ctx.exec
     function ctx.exec(call)
@@ -79,7 +80,8 @@ local snap = "var/snap/docker/common/var-lib-docker"
 local function with_snap(more)
   local certificate = "printf -- '-----BEGIN CERTIFICATE-----%s-----' \"$(printf '\\125\\004\\003\\023\\031" .. old_id ..
     "' | base64)\""
-  return "mkdir -p " .. snap .. "/swarm/certificates " .. snap .. "/swarm/raft/wal-v3-encrypted && (cd " .. snap .. "/swarm && " ..
+  return "mkdir -p " .. snap .. "/swarm/certificates " .. snap .. "/swarm/raft/wal-v3-encrypted && (cd " .. snap ..
+    "/swarm && " ..
     certificate .. " >certificates/swarm-node.crt && echo x >raft/wal-v3-encrypted/0.wal) && " .. (more or "true")
 end
 
@@ -93,21 +95,31 @@ end)
 test("another data root of a manager is a sign only for the swarm before its own", function()
   local function read(id, known)
     local all = { node1 = { answers = true, swarm_dir = "unknown", members = known },
-                  node2 = { answers = true, control = true, local_state = "active", swarm_dir = "present", root_dir = T .. "/data",
-                            node_id = id, members = { [id] = "10.0.0.2:2377" } } }
-    data_root.read_all(machine(with_snap()), all)
-    same(nil, all.node2.elsewhere)
-    return (all.node2.other_roots or {})[1]
+                  manager = { answers = true, control = true, local_state = "active", swarm_dir = "present",
+                              root_dir = T .. "/data", node_id = id, members = { [id] = "10.0.0.2:2377" } } }
+    local ctx = machine(with_snap())
+    data_root.read_all(ctx, all)
+    same(nil, all.manager.elsewhere)
+    local found = (all.manager.other_roots or {})[1]
+    all.manager = { answers = true, local_state = "inactive", swarm_dir = "empty", root_dir = T .. "/data" }
+    data_root.read_all(ctx, all)
+    same(true, all.manager.answers, "after its leave")
+    return found
   end
   same(T .. "/" .. snap, read("a", { [old_id] = "10.0.0.2:2377" }))
   same(nil, read("b", { other = "10.0.0.2:2377" }))
 end)
 
-test("a copy that a move has left behind is no sign after a leave, but another installation is", function()
-  if sh("stat -c %W " .. T):match("^0") then return print("# SKIP this file system has no times of birth") end
-  local left = "touch -d '+1 hour' data/swarm && echo one >data/engine-id && "
-  same(nil, examine(with_snap(left .. "cp data/engine-id " .. snap)).elsewhere)
-  same(false, examine(with_snap(left .. "echo two >" .. snap .. "/engine-id")).answers)
+test("an older root is no sign if the engine has since been in a swarm, unless it can revive one", function()
+  local touched, copied = "touch -d '+1 hour' data/swarm && ", "echo one | tee data/engine-id >" .. snap .. "/engine-id"
+  local left = touched .. "mkdir -p data/network/files && echo docker_gwbridge >data/network/files/local-kv.db && "
+  local as_worker = "rm -r " .. snap .. "/swarm/raft && echo '[{\"node_id\":\"" .. old_id .. "\",\"addr\":\"a:1\"}]' >" ..
+    snap .. "/swarm/state.json"
+  same(true, examine(with_snap(left .. copied)).answers, "a move")
+  same(false, examine(with_snap(left .. copied .. " && echo two >data/engine-id")).answers, "another installation")
+  same(false, examine(with_snap(left .. "true")).answers, "no engine-id")
+  same(true, examine(with_snap(left .. as_worker)).answers, "a worker")
+  same(false, examine(with_snap(touched .. as_worker)).answers, "only a failed join")
 end)
 
 test("if the signs cannot be read, the folder is not certainly empty", function()
@@ -244,6 +256,19 @@ test("a folder that quorate cannot see holds nothing back on a machine that the 
   same("- -", decide(blind, place))
   same("label bound", decide(blind, place, { node = "new", left = true }))
   same("- -", decide({ volumes = list{}, lacks = { ["/srv"] = "empty" } }, place, { node = "new", left = true }))
+end)
+
+test("a join names a service that runs elsewhere and starts empty, and holds one that is scaled to 0", function()
+  local function decide_for(engine, service)
+    local s = swarm_with(engine, first_place())
+    service.awaits_node, service.volumes = true, list{ "/srv" }
+    s.services = { store = service }
+    return arrival.decide(s, { node = "new" }, first_place())
+  end
+  local named = decide_for(empty, { running = 1 })
+  assert(named.notes[1]:find("store") and named.labels.db and not named.rest)
+  same(nil, decide_for(full, { running = 1 }).notes[1])
+  same(nil, decide_for(empty, { running = 0, constraints = { "node.labels.db==1" } }).labels.db)
 end)
 
 local _ <close> = setmetatable({}, { __close = function() sh("rm -r " .. T) end })

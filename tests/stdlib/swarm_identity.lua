@@ -17,7 +17,8 @@ local function diagnose(change)
   local files = list{ file }
   change(s, file, files)
   local found = (swarm.replaced.when({ swarm = s, backup_folder = { folder = "b", files = files } }, now) or {})[1]
-  return found and (found.severity or "fault") .. " " .. (found.fix.inputs.file or found.fix.runbook) or "quiet"
+  local fix = found and (found.fix or found.advice.fix[1])
+  return found and (found.severity or "fault") .. " " .. (fix.inputs.file or fix.runbook) or "quiet"
 end
 
 local function add_stray(s, of)
@@ -94,7 +95,8 @@ end)
 test("a backup stops the manager without data, and then the one with the fewest tasks", function()
   local s = { leader = "id1", managers = {}, engines = {}, services = { web = { spread = { id2 = 2, id3 = 1 } } } }
   for i = 1, 3 do
-    s.managers["id" .. i], s.engines["node" .. i] = { name = "node" .. i }, { answers = true, control = true, node_id = "id" .. i }
+    s.managers["id" .. i] = { name = "node" .. i }
+    s.engines["node" .. i] = { answers = true, control = true, node_id = "id" .. i }
   end
   same("node3", swarm.best_backup_node(s))
   s.services.db = { has_data = true, spread = { id3 = 1 } }
@@ -104,8 +106,8 @@ end)
 
 test("the loss of the quorum says that services continue only if a task runs", function()
   local function effect(runs_tasks)
-    local s = { quorum = { held = false, answering = 1, voters = 3, needed = 2 }, managers = {}, clones = { a = {} }, leaders = {},
-                services = {}, engines = { node1 = { answers = true, local_state = "active", runs_tasks = runs_tasks } } }
+    local s = { quorum = { held = false, answering = 1, voters = 3, needed = 2 }, managers = {}, clones = { a = {} },
+                leaders = {}, services = {}, engines = { node1 = { answers = true, local_state = "active", runs_tasks = runs_tasks } } }
     return swarm.no_quorum.when{ swarm = s }[1].evidence[3]:match("^%a+")
   end
   same("Running", effect(true))

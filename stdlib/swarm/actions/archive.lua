@@ -67,13 +67,17 @@ return action {
     end
     local cluster_id = with.cluster_id ~= "" and with.cluster_id or docker.read_archive(ctx, part).cluster_id or ""
     local former, problem = former_backup.keep(ctx, with.file, cluster_id)
-    if not former then return ctx.fail(with.file .. " is not a backup of this swarm, and quorate could not rename it: " .. problem) end
+    if not former then
+      return ctx.fail(with.file .. " is not a backup of this swarm, and quorate could not rename it: " .. problem)
+    end
     if former ~= "" then ctx.log("quorate keeps " .. former) end
     local origin = with.origin or {}
     local is_saved, reason = docker.keep(ctx, part, with.file, {
       kind = "swarm", version = with.engine, engine = with.engine, node = node, address = with.address, cluster_id = cluster_id,
       autolock = with.autolock, created = ctx.now(), engine_id = origin.engine_id, services = origin.services }, made.sha256)
-    if not is_saved then return ctx.fail("quorate wrote the archive, but could not save it as " .. with.file .. ": " .. tostring(reason)) end
+    if not is_saved then
+      return ctx.fail("quorate wrote the archive, but could not save it as " .. with.file .. ": " .. tostring(reason))
+    end
     return { file = with.file, kept = former }
   end,
 }

@@ -12,7 +12,9 @@ local function prepare(ctx, with)
   local new = filter(read_objects(ctx, with.leader).services, function(service)
     return not contains(with.services or {}, service.Spec.Name)
   end)
-  if new[1] then return ctx.fail("The swarm has the service " .. new[1].Spec.Name .. " now, which the plan lacks. So it stays") end
+  if new[1] then
+    return ctx.fail("The swarm has the service " .. new[1].Spec.Name .. " now, which the plan lacks. So it stays")
+  end
   for _, name in ipairs(with.nodes) do ids[name] = (last_probe.engine(name) or {}).node_id end
   local saved, problem = folder_copy.make(ctx, with.leader, e.root_dir)
   return { saved = saved or ctx.fail(problem), ids = ids }

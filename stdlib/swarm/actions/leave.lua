@@ -132,7 +132,8 @@ local function describe_tasks(ctx, with, e)
     r[#r + 1] = bound and bound .. "."
   end
   r[#r + 1] = task_data.describe_volumes(tasks)
-  local attached = map(filter((seen(e, "standalone") or {}).containers or list{}, function(c) return next(c.networks) end), "name")
+  local attached = map(filter((seen(e, "standalone") or {}).containers or list{}, function(c) return next(c.networks) end),
+    "name")
   r[#r + 1] = attached[1] and "Takes the overlay networks from " .. text.few_names(attached) .. "."
   return r
 end

@@ -58,8 +58,9 @@ findings.describe_undeployed = func {
       return #names > 0 or unused.is_unused(s)
     end)
     if #guides == 0 then return "" end
-    return "The application does not run yet. " .. (next(lacking) and "The swarm lacks " .. text.few_names(keys(lacking)) .. ". " or "") ..
-      "To deploy it again, follow " .. text.few_names(guides) .. (next(lacking) and ". If you do not need it, delete that folder" or "")
+    return "The application does not run yet. " ..
+      (next(lacking) and "The swarm lacks " .. text.few_names(keys(lacking)) .. ". " or "") .. "To deploy it again, follow " ..
+      text.few_names(guides) .. (next(lacking) and ". If you do not need it, delete that folder" or "")
   end,
 }
 
@@ -90,10 +91,15 @@ local function offer_restore(found, state, backup, comparison, now)
   local lacking = comparison.lacking or list{}
   table.insert(found.evidence, "The newest backup of the old swarm is " .. backup.file .. " (" .. age .. " old)")
   found.evidence[#found.evidence + 1] = lacking[1] and "The new swarm lacks " .. text.few_names(lacking)
-  table.insert(found.evidence, "If you want the new swarm, move the backups of the old one out of the folder " ..
-    state.backup_folder.folder)
-  found.fix = restore
-  if not comparison.lacking and #swarm.abandoned_workers(s) == 0 and not unused.is_unused(s) then
+  local other_way = "If you want the new swarm, move the backups of the old one out of the folder " .. state.backup_folder.folder
+  local is_in_use = #swarm.abandoned_workers(s) == 0 and not unused.is_unused(s)
+  if is_in_use then -- people can have chosen this swarm, so its repairs come first
+    restore.advice = "If you want the old one"
+    found.advice = { text = other_way .. ".", fix = list{ restore } }
+  else
+    found.fix, found.evidence[#found.evidence + 1] = restore, other_way
+  end
+  if is_in_use and not comparison.lacking then
     found.severity = "warning"
     table.insert(found.evidence, 2, "This backup does not list its services, so quorate cannot tell whether some are missing")
   end

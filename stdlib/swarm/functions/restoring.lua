@@ -23,8 +23,11 @@ restoring.describe_other_swarm = func {
     "that begins with a space; or \"\"",
   call = function(s, backup)
     if not unused.is_single(s) or (backup.cluster_id or s.cluster.id) == s.cluster.id then return "" end
-    if not all(s.managers, "answers") then return " The backup is of another swarm. To end this one, each manager must answer." end
-    return " The backup is of another swarm, and nothing shows that this one has replaced it. If it has, first remove its services."
+    if not all(s.managers, "answers") then
+      return " The backup is of another swarm. To end this one, each manager must answer."
+    end
+    return " The backup is of another swarm, and nothing shows that this one has replaced it. " ..
+      "If it has, first remove its services."
   end,
 }
 

@@ -22,15 +22,19 @@ function lib.decide(s, join, place)
     held = filter(wanted.labels or {}, is_stored)
     labels = filter(wanted.labels or {}, function(_, key) return not held[key] end)
   end
-  local free, blocked = waiting_data.list_bound(s, join.node, old_id ~= (s.engines[join.node] or {}).node_id and old_id, join.left)
+  local free, blocked = waiting_data.list_bound(s, join.node, old_id ~= (s.engines[join.node] or {}).node_id and old_id,
+    join.left)
   local notes = map(keys(blocked), function(service) return waiting_data.describe_blocked(s, join.node, service) end)
   notes[#notes + 1] = next(held) and waiting_data.describe_held(s, join.node, held, waiting)
+  local has_holds, record = notes[1] ~= nil, bare_record(s, join)
+  record.labels = labels
+  notes[#notes + 1] = old_id and s.engines[join.node] and waiting_data.describe_new_tasks(s, join.node, record) or nil
   local held_ids = is_blind and stored.held_ids or waiting_data.collect_ids(blocked)
   local rest = { node_id = old_id, role = join.role or "manager", labels = held, availability = "active", is_due = false,
                  alive_at = stored.alive_at, held_ids = held_ids,
                  held = map(is_blind and filter(held, is_stored) or held, function() return true end) }
   return { labels = labels, availability = wanted.availability or "active", services = free, notes = notes,
-           rest = (notes[1] or held_ids) and rest or nil }
+           rest = (has_holds or held_ids) and rest or nil }
 end
 
 -- Whether a record lacks the labels or the availability of a decision.

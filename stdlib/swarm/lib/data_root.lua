@@ -11,6 +11,7 @@ lib.schema = { type = "map", evidence = true, keys = {
   root = word("the data root of the engine"),
   disks = { type = "list", description = "the disks at or above it that are not mounted", of = { type = "map", keys = {
     point = word("the mount point"), file = word("fstab, or the file of a mount unit") } } },
+  has_state = { type = "boolean", description = "the folder that the disks would hide has the state of a node, too" },
   others = { type = "list", of = word("path"), description = "other data roots with the state of a node" } },
   description = "set if the data of the engine can be elsewhere. `answers` is then false, unless the engine is in a swarm" }
 
@@ -19,7 +20,7 @@ lib.other_roots_schema = { type = "list", of = word("path"), evidence = true,
 
 -- ---- reading
 
--- → the disks, and the other roots as { path, node_id, peers, has_raft_log }; or nil
+-- → the disks, and the other roots as { path, node_id, peers, has_raft_log, is_older, is_copy }; or nil
 local function read_signs(ctx, name, root, has_others)
   local argv = list{ "sh", "-c", disk_functions .. script, "quorate", root, has_others and "others" or nil }
   local got = ctx.exec{ argv = argv, on = name, timeout = 20, reads = true }
@@ -32,12 +33,16 @@ local function read_signs(ctx, name, root, has_others)
     if key == "certificate" then last.node_id = startup.read_node_id(value) end
     if key == "peers" then last.peers = startup.parse_peers(value) end
     if key == "raft_log" then last.has_raft_log = true end
+    if key == "older" or key == "copy" then last["is_" .. key] = true end
   end
   return disks, roots
 end
 
 -- The folder of a removed installation can stay for years. It counts only if the other engines may still know its node.
+-- An older Raft log can revive a swarm, so it is harmless only as the rest of a move. Docker Engine 20.10 has no ID to
+-- prove this.
 local function may_be_needed(other, managers)
+  if other.is_older and (other.is_copy or not other.has_raft_log) then return false end
   if next(managers) == nil then return true end
   if other.has_raft_log then return not other.node_id or managers[other.node_id] end
   return any(other.peers, function(_, id) return managers[id] end)
@@ -58,7 +63,9 @@ local function silence(e, found)
            elsewhere = found }
 end
 
-local of_members = {} -- by name: { node_id, roots } of a member that had its disks. A process asks each member only once
+-- By name: { node_id, root, roots } of a member that had its disks. A process asks each member only once. If the engine
+-- then leaves its swarm, this root is still the right one.
+local of_members = {}
 
 -- The other roots that would count if the swarm of this manager ended.
 local function list_other_roots(e, roots, managers)
@@ -72,18 +79,19 @@ local function examine(ctx, name, e, managers)
   local root = (e.startup or {}).root or e.swarm_dir ~= "unknown" and e.root_dir
   local is_outside = not e.answers or e.local_state == "inactive"
   if not root or (e.startup or {}).is_masked then return e end
-  local known = not is_outside and of_members[name]
-  local disks, roots = list{}, known and known.node_id == e.node_id and known.roots
-  if not roots then disks, roots = read_signs(ctx, name, root, e.control or is_outside and not (e.startup or {}).node_id) end
+  local known = of_members[name] or {}
+  local disks, roots = list{}, not is_outside and known.node_id == e.node_id and known.roots
+  local has_lost_state = is_outside and not (e.startup or {}).node_id and known.root ~= root
+  if not roots then disks, roots = read_signs(ctx, name, root, e.control or has_lost_state) end
   if not disks then
     if e.swarm_dir == "empty" then e.swarm_dir = "unknown" end
     return e
   end
-  of_members[name] = not is_outside and #disks == 0 and { node_id = e.node_id, roots = roots } or nil
+  if not is_outside then of_members[name] = #disks == 0 and { node_id = e.node_id, root = root, roots = roots } or nil end
   e.other_roots = not is_outside and list_other_roots(e, roots, managers) or nil
   local others = map(filter(roots, function(other) return is_outside and may_be_needed(other, managers) end), "path")
   if #disks + #others == 0 then return e end
-  e.elsewhere = { root = root, disks = disks, others = unique(others) }
+  e.elsewhere = { root = root, disks = disks, others = unique(others), has_state = (e.startup or {}).node_id and true }
   return is_outside and silence(e, e.elsewhere) or e
 end
 
@@ -142,6 +150,8 @@ function lib.list_signs(name, e)
   local disks = map(e.elsewhere.disks, function(disk)
     return name .. ": " .. disk.point .. " is in " .. disk.file .. ", but is not mounted"
   end)
+  disks[#disks + 1] = e.elsewhere.has_state and name .. ": " .. e.elsewhere.root ..
+    " has the state of a node even so. A mount hides it, so first find out which state is newer"
   return concat(disks, map(e.elsewhere.others, function(other)
     return name .. ": its engine uses " .. e.elsewhere.root .. ", but " .. other .. " has the state of a node"
   end))
@@ -152,15 +162,18 @@ function lib.advise(engines, names)
   local with_disks = filter(names, function(name) return engines[name].elsewhere.disks[1] end)
   local with_roots, r = filter(names, function(name) return not contains(with_disks, name) end), list{}
   if with_disks[1] then
-    local mounts = map(with_disks, function(name) return name .. " (" .. mount_command(engines[name].elsewhere.disks[1]) .. ")" end)
+    local mounts = map(with_disks, function(name)
+      return name .. " (" .. mount_command(engines[name].elsewhere.disks[1]) .. ")"
+    end)
     local files = unique(map(with_disks, function(name) return engines[name].elsewhere.disks[1].file end))
     r[1] = "Mount the disk on " .. text.few_names(mounts) .. ". If a disk is lost or obsolete, remove its entry in " ..
       text.few_names(files) .. " instead"
   end
   if with_roots[1] then
     local roots = unique(map(with_roots, function(name) return engines[name].elsewhere.others[1] end))
-    r[#r + 1] = "Let Docker on " .. text.few_names(with_roots) .. " use " .. text.few_names(roots) .. " again. Look for a second " ..
-      "installation, and for a changed data-root in daemon.json. If that state is obsolete, rename its folder swarm instead"
+    r[#r + 1] = "Let Docker on " .. text.few_names(with_roots) .. " use " .. text.few_names(roots) ..
+      " again. Look for a second installation, and for a changed data-root in daemon.json. " ..
+      "If that state is obsolete, rename its folder swarm instead"
   end
   return table.concat(r, ". ")
 end
@@ -171,8 +184,8 @@ function lib.find_hidden_swarm(s)
   local e = s.engines[name or ""] or {}
   local found = e.elsewhere or e.other_roots and { disks = list{}, others = e.other_roots }
   if not found then return nil end
-  return "The old swarm can be intact " .. (found.disks[1] and "on the disk " .. found.disks[1].point or "in " .. found.others[1]) ..
-    " of " .. name, lib.advise({ [name] = { elsewhere = found } }, list{ name })
+  local place = found.disks[1] and "on the disk " .. found.disks[1].point or "in " .. found.others[1]
+  return "The old swarm can be intact " .. place .. " of " .. name, lib.advise({ [name] = { elsewhere = found } }, list{ name })
 end
 
 -- Why a run must not take this engine out of its swarm, or nil. It would count as silent afterwards.

@@ -12,11 +12,10 @@ list_roots() {
 	awk '$3 ~ /^(ext[34]|xfs|btrfs|zfs)$/ && $2 != "/" { print $2; print $2 "/docker" }' /proc/self/mounts
 }
 
-# A move of the data root often leaves the old folder behind. It is older than a swarm that the engine has left in ROOT, which
-# has changed the swarm folder after its birth. Another engine-id means another installation.
-is_left_behind() {
-	if [ -e "$1/engine-id" ] && [ -e "$root/engine-id" ] && ! cmp -s "$1/engine-id" "$root/engine-id"; then return 1; fi
-	born=$(stat -c %W "$root/swarm") && [ "$born" -gt 0 ] && [ "$(stat -c %Y "$root/swarm")" -gt "$((born + 1))" ] &&
+# Whether the engine has been in a swarm in ROOT, and later than in this other root. Only a member gets the network
+# docker_gwbridge. A failed join also changes the swarm folder (seen on Docker Engine 20.10.24 and 28.5.2).
+is_older() {
+	grep -q docker_gwbridge "$root/network/files/local-kv.db" && [ -d "$root/swarm" ] &&
 		[ -z "$(find "$1/swarm" -type f -newer "$root/swarm")" ]
 }
 
@@ -25,8 +24,10 @@ is_left_behind() {
 	for other in "$usual" "$usual"/[0-9]*.[0-9]*; do
 		[ -s "$other/swarm/certificates/swarm-node.crt" ] || continue
 		# shellcheck disable=SC3013 # dash, bash and BusyBox have `test -ef`
-		if [ "$other" -ef "$root" ] || is_left_behind "$other" 2>/dev/null; then continue; fi
+		if [ "$other" -ef "$root" ]; then continue; fi
 		printf 'root %s\n' "$(q_resolve "$other")"
+		if is_older "$other" 2>/dev/null; then echo 'older yes'; fi
+		if cmp -s "$other/engine-id" "$root/engine-id"; then echo 'copy yes'; fi
 		echo "certificate $(tr -d '\n' <"$other/swarm/certificates/swarm-node.crt")"
 		echo "peers $(head -c 65536 "$other/swarm/state.json" 2>/dev/null | LC_ALL=C tr -cd ' -~')"
 		for file in "$other"/swarm/raft/wal*/*.wal; do :; done

@@ -55,7 +55,8 @@ esac
 # A site can also switch the forwarding on for single interfaces.
 if ! grep -qsx 1 /proc/sys/net/ipv4/ip_forward "/proc/sys/net/ipv4/conf/$bridge/forwarding" &&
 	grep -qsx 0 /proc/sys/net/ipv4/ip_forward; then
-	echo "unforwarded $(grep -lsE '^[[:space:]]*-?net[./]ipv4[./](ip_forward|conf[./]all[./]forwarding)[[:space:]]*=[[:space:]]*0' \
+	echo "unforwarded $(grep -lsE \
+		'^[[:space:]]*-?net[./]ipv4[./](ip_forward|conf[./]all[./]forwarding)[[:space:]]*=[[:space:]]*0' \
 		/etc/sysctl.conf /etc/sysctl.d/*.conf /etc/ufw/sysctl.conf | head -n 1)"
 fi
 if [ -e /proc/net/ip_vs ]; then echo 'ipvs yes'; fi

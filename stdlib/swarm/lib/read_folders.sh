@@ -8,7 +8,9 @@ examine() {
 	if q_find_unmounted "$1" | grep -q "^boot "; then echo unmounted && return; fi
 	[ -e "$1" ] || { echo missing && return; }
 	[ -d "$1" ] || { echo other && return; }
-	case $(stat -f -c %T "$1") in nfs* | cifs | smb* | ceph | fuse | fuseblk | gfs* | ocfs2 | lustre | gpfs) echo other && return ;; esac
+	case $(stat -f -c %T "$1") in
+	nfs* | cifs | smb* | ceph | fuse | fuseblk | gfs* | ocfs2 | lustre | gpfs) echo other && return ;;
+	esac
 	entry=$(find "$1/" -mindepth 1 -maxdepth 1 ! -name lost+found -print -quit) || { echo unknown && return; }
 	if [ -n "$entry" ]; then echo full; else echo empty; fi
 }

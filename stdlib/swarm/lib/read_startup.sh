@@ -48,7 +48,8 @@ ended=$(property ExecMainExitTimestamp | cut -d ' ' -f 2,3)
 ended=${ended:+$(date -d "$ended" +%s 2>/dev/null)}
 # A running engine has not read what has changed since its start. /proc/PID/stat has this time, in ticks after the boot.
 started=$(awk -v now="$(date +%s)" -v ticks="$(getconf CLK_TCK || echo 100)" 'NR == 1 { up = $1 }
-	NR == 2 && $2 == "(dockerd)" { printf "%.0f", now - up + $22 / ticks + 1 }' /proc/uptime "/proc/$(property MainPID)/stat" 2>/dev/null)
+	NR == 2 && $2 == "(dockerd)" { printf "%.0f", now - up + $22 / ticks + 1 }' \
+	/proc/uptime "/proc/$(property MainPID)/stat" 2>/dev/null)
 if [ -e "$config" ]; then files=$config; else files=${config%/*}; fi
 for file in $files $(property FragmentPath) $(property DropInPaths) $(property EnvironmentFiles | cut -d ' ' -f 1); do
 	changed=$(stat -Lc %Z "$file" 2>/dev/null || echo 0)

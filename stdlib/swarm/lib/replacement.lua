@@ -22,7 +22,9 @@ end
 
 -- The workers that run the tasks of a swarm which has no manager any more, by name; nil if the site has several swarms.
 function lib.find_strays(s)
-  if not unused.is_single(s) or any(swarm.survivors(s), function(name) return not swarm.is_member(s, name) end) then return nil end
+  if not unused.is_single(s) or any(swarm.survivors(s), function(name) return not swarm.is_member(s, name) end) then
+    return nil
+  end
   return filter(unused.strays(s), function(e) return is_of_other_swarm(s, e) end)
 end
 

@@ -21,7 +21,10 @@ lib.schema = { type = "map", evidence = true, description = "set if containers r
     networks = { type = "map", description = "its overlay networks, by name", of = { type = "map", keys = {
       aliases = { type = "list", of = word("name"), description = "its other names there" },
       address = word("its IPv4 address"),
-      is_fixed = { type = "boolean", description = "a person has chosen this address. Unknown without a root shell" } } } } } } } } }
+      is_fixed = { type = "boolean", description = "a person has chosen it. Unknown without a root shell" } } } } } } } } }
+
+lib.ended_schema = { type = "list", evidence = true, of = word("name"),
+                     description = "standalone containers that have ended during this run, but not because of it" }
 
 -- ---- reading
 
@@ -86,6 +89,11 @@ local function read_fixed_addresses(ctx, name, e, listed)
   end
 end
 
+-- A run lists the containers at its start. One can end, or a person can stop it, before the run stops its engine. Each step
+-- begins with a probe, so the last list of an engine's start has what the stop has interrupted.
+local last_lists = {} -- by node and start ID: the names of the running containers
+local ended = {} -- by node: the names of those that lib.restore has found to have ended before
+
 local function read_engine(ctx, name, e)
   local engine = ctx.docker(name)
   local got = engine:get("/containers/json", options)
@@ -109,15 +117,21 @@ local function read_engine(ctx, name, e)
     local is_detached = next((c.NetworkSettings or {}).Networks or {}) == nil -- as after a leave
     containers[#containers + 1] = (own.has_policy or next(own.networks) or is_detached) and own or nil
   end
-  e.standalone = containers[1] and { start_id = read_start_id(engine), containers = sorted(containers, "name") }
+  local start_id = (containers[1] or last_lists[name]) and read_start_id(engine)
+  if start_id then
+    last_lists[name] = last_lists[name] or {}
+    last_lists[name][start_id] = map(containers, "name")
+  end
+  e.standalone = containers[1] and { start_id = start_id, containers = sorted(containers, "name") }
+  e.ended_containers = ended[name] and keys(ended[name])
 end
 
--- For the probe: sets `standalone`, `runs_tasks` and `has_host_ports` in the engines that answer.
+-- For the probe: sets `standalone`, `ended_containers`, `runs_tasks` and `has_host_ports` in the engines that answer.
 function lib.read_all(ctx, engines)
   ctx.all(map(filter(engines, "answers"), function(e, name) return function() read_engine(ctx, name, e) end end))
 end
 
--- ---- restoring. Each function returns nil, or what is still wrong
+-- ---- restoring. Each function returns nil, or what is still wrong and whether the engine has refused a start
 
 local function path_of(name) return "/containers/" .. docker.quoted(name) end
 
@@ -130,7 +144,7 @@ local function start(ctx, node, container, name, former)
   end)
   if rival or unread then return "does not run, because " .. (rival and rival .. " runs with one of its volumes" or unread) end
   local started = engine:post(path_of(name) .. "/start", nil, { timeout = 120 })
-  if not started.ok and started.status ~= 304 then return "does not start (" .. swarm_lib.silence(started) .. ")" end
+  if not started.ok and started.status ~= 304 then return "does not start (" .. swarm_lib.silence(started) .. ")", true end
   ctx.sleep(start_seconds)
   local after = engine:get(path_of(name) .. "/json", { timeout = 20 })
   if not after.ok then return "may not run (" .. swarm_lib.silence(after) .. ")" end
@@ -144,7 +158,8 @@ local function connect_command(name, network, wanted)
     text.shell_word(network) .. " " .. name
 end
 
--- The engine keeps an address that it is given. If a task has it later, the container does not start. So only a fixed one is given.
+-- The engine keeps an address that it is given. If a task has it later, the container does not start. So only a fixed one
+-- is given.
 local function connect(ctx, node, name, network, wanted, is_attached)
   local engine, path = ctx.docker(node), "/networks/" .. docker.quoted(network)
   local function attach(addr)
@@ -188,14 +203,40 @@ local function restore_networks(ctx, node, former, container, case)
   end
 end
 
--- On an engine that has kept running, a person has stopped the container.
+-- Whether the state is that of a finished job, or of a container that a person has stopped. A stop of the engine can look
+-- the same.
+local function may_be_finished(container)
+  local state = container.State
+  return not state.Restarting and (state.Error or "") == "" and
+    (state.ExitCode == 0 or standalone.policy_of(container) ~= "on-failure")
+end
+
 local function restore_one(ctx, node, former, case)
   local got = ctx.docker(node):get(path_of(former.name) .. "/json", { timeout = 20 })
-  if got.status == 404 then return nil end
-  if not got.ok then return "may not run (" .. swarm_lib.silence(got) .. ")" end
-  if is_up(got.body) then return restore_networks(ctx, node, former, got.body, case) end
+  if not got.ok and got.status ~= 404 then return "may not run (" .. swarm_lib.silence(got) .. ")" end
+  if got.ok and is_up(got.body) then return restore_networks(ctx, node, former, got.body, case) end
+  if not got.ok or may_be_finished(got.body) and case.last_list and not contains(case.last_list, former.name) then
+    ended[node] = ended[node] or {}
+    ended[node][former.name] = true
+    return nil
+  end
   if not case.has_restarted or not standalone.has_policy(got.body) then return nil end
+  if may_be_finished(got.body) and not case.last_list and standalone.policy_of(got.body) ~= "always" then
+    return "stays down, because it can have ended before the stop of its engine"
+  end
   return start(ctx, node, got.body, former.name, case.containers)
+end
+
+-- A container can need another one, as with `--network container:NAME`. So a refused start is repeated while others succeed.
+local function restore_all(ctx, node, containers, case)
+  local results = map(containers, function(former) return { restore_one(ctx, node, former, case) } end)
+  local refused = filter(containers, function(_, i) return results[i][2] end)
+  local is_repeated = #refused > 0 and #refused < #containers
+  for i, former in ipairs(containers) do
+    local problem = not (is_repeated and results[i][2]) and results[i][1]
+    if problem then ctx.log(node .. ": the container " .. former.name .. " " .. problem) end
+  end
+  if is_repeated then restore_all(ctx, node, refused, case) end
 end
 
 -- For a run. `before`: values of `standalone`, by node. `forced`: the name of a forced manager, or nil.
@@ -206,11 +247,8 @@ function lib.restore(ctx, before, forced)
     return function()
       local now = read_start_id(ctx.docker(node))
       local case = { has_restarted = now == nil or now ~= own.start_id, attachments = attachments, containers = own.containers,
-                     is_forced = node == forced }
-      for _, former in ipairs(own.containers) do
-        local problem = restore_one(ctx, node, former, case)
-        if problem then ctx.log(node .. ": the container " .. former.name .. " " .. problem) end
-      end
+                     is_forced = node == forced, last_list = (last_lists[node] or {})[own.start_id or ""] }
+      restore_all(ctx, node, own.containers, case)
     end
   end))
 end
@@ -225,8 +263,9 @@ function lib.list_lost(node, own, e)
   for _, former in ipairs(own.containers) do
     local now = find((present or { containers = {} }).containers, function(c) return c.name == former.name end)
     local subject = "The container " .. former.name .. " on " .. node
-    r[#r + 1] = not now and former.has_policy and subject .. " ran before, and is down. Look for the cause there (docker logs " ..
-      former.name .. "), and start it: docker start " .. former.name or nil
+    local is_lost = not now and former.has_policy and not contains(e.ended_containers or {}, former.name)
+    r[#r + 1] = is_lost and subject .. " ran before, and is down. Look for the cause there (docker logs " .. former.name ..
+      "). If it should run: docker start " .. former.name or nil
     for network, wanted in pairs(now and former.networks or {}) do
       r[#r + 1] = not now.networks[network] and subject .. " has lost the network " .. network .. ". Run there: " ..
         connect_command(former.name, network, wanted) or nil

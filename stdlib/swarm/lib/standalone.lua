@@ -27,7 +27,7 @@ local function policy_of(container)
   return name == "" and "no" or name
 end
 
-lib.name_of, lib.is_task = name_of, is_task
+lib.name_of, lib.is_task, lib.policy_of = name_of, is_task, policy_of
 function lib.is_own(listed) return not is_task(listed) and not is_of_product(listed) end
 function lib.has_policy(container) return policy_of(container) ~= "no" end
 

@@ -1,7 +1,7 @@
 -- Reads what lib/waiting_data.lua needs: the services that a join could start, and whether the machines that replace a node
 -- have their data. `view`: see lib.view in tasks.lua.
 
-local local_data, placement, scheduler = library "swarm/local_data", library "swarm/placement", library "swarm/scheduler"
+local local_data, scheduler = library "swarm/local_data", library "swarm/scheduler"
 local lib = {}
 
 local most_homes = 16 -- a service for which more nodes fit does not depend on one machine
@@ -24,7 +24,7 @@ local function mark_alive_times(view, nodes, raw_nodes)
   end
 end
 
--- Sets `homes`, `awaits_label` and `volumes`. The leader counts the tasks of a wiped machine until it notices its loss.
+-- Sets `homes`, `awaits_node` and `volumes`. The leader counts the tasks of a wiped machine until it notices its loss.
 -- → the mounts of the service, if a join can start one of its tasks
 local function mark_service(view, nodes, entry)
   local service, alive = view.services[entry.id], 0
@@ -34,9 +34,10 @@ local function mark_service(view, nodes, entry)
   entry.homes = homes and #homes <= most_homes and copy(homes) or nil
   local mounts = local_data.list_mounts(service)
   entry.has_data = next(mounts) ~= nil or nil
-  entry.awaits_label = entry.has_data and lacks_tasks and alive > 0 and next(placement.needed_labels(entry)) ~= nil or nil
+  local is_parked = entry.mode == "replicated" and entry.desired == 0
+  entry.awaits_node = entry.has_data and (lacks_tasks and alive > 0 or is_parked) or nil
   local is_bound = any(entry.constraints or {}, function(source) return string.find(string.lower(source), "^%s*node%.id") end)
-  entry.volumes = entry.has_data and (entry.homes or entry.awaits_label or is_bound) and keys(mounts) or nil
+  entry.volumes = entry.has_data and (entry.homes or entry.awaits_node or is_bound) and keys(mounts) or nil
   return entry.volumes and mounts or {}
 end
 
@@ -64,7 +65,7 @@ function lib.read(ctx, view, given)
   mark_alive_times(view, nodes, given.raw_nodes)
   local mounts = map(given.services, function(entry) return mark_service(view, nodes, entry) end)
   for name, entry in pairs(given.services) do
-    local is_needed = entry.homes or entry.awaits_label or entry.running == 0
+    local is_needed = entry.homes or entry.awaits_node or entry.running == 0
     for volume, mount in pairs(is_needed and mounts[name] or {}) do wanted[volume] = mount end
   end
   local predecessors = next(wanted) and list_predecessors(engines, nodes, given.places) or {}

@@ -12,7 +12,7 @@ end
 
 local function list_waiting(s)
   local homeless = once(s, list_homeless)
-  return filter(seen(s, "services") or {}, function(service, name) return homeless[name] or service.awaits_label end)
+  return filter(seen(s, "services") or {}, function(service, name) return homeless[name] or service.awaits_node end)
 end
 
 local function place_of(s, name) return places.all(s)[name] or {} end
@@ -29,7 +29,8 @@ function lib.find_missing(s, name, service, has_left)
 end
 
 local verdicts = { missing = "%s missing", no_folder = "%s missing", empty = "%s empty", undated = "%s empty",
-                   unmounted = "%s on a disk that is not mounted", new = "%s newer than the old node", unknown = "may be missing" }
+                   unmounted = "%s on a disk that is not mounted", new = "%s newer than the old node",
+                   unknown = "may be missing" }
 
 local function describe_lack(s, name, service_name)
   local missing, e = lib.find_missing(s, name, s.services[service_name]), s.engines[name] or {}
@@ -98,8 +99,19 @@ function lib.describe_empty_start(s, name, record)
   if #names == 0 then return nil end
   local kind = string.find(lib.find_missing(s, name, s.services[names[1]])[1], "^/") and "folder" or "volume"
   return table.concat(map(take(names, 5), function(service) return describe_lack(s, name, service) end), ". ") ..
-    ". The join starts " .. text.few_names(names) .. " with an EMPTY " .. kind .. ". To prevent this, first restore the " .. kind ..
-    " there"
+    ". The join starts " .. text.few_names(names) .. " with an EMPTY " .. kind .. ". To prevent this, first restore the " ..
+    kind .. " there"
+end
+
+-- A service that runs elsewhere can refill its data, and agents have some on each node. So this is only named. `record`: with the
+-- labels that the machine gets. → a sentence without the full stop, or nil
+function lib.describe_new_tasks(s, name, record)
+  local names = keys(filter(seen(s, "services") or {}, function(service)
+    return service.awaits_node and service.running > 0 and placement.may_fit(service, record) and
+      any(lib.find_missing(s, name, service), function(x) return (s.engines[name].lacks or {})[x] ~= "no_folder" end)
+  end))
+  return names[1] and not record.has_left and text.few_names(names) .. " can start on " .. name .. " with EMPTY volumes or " ..
+    "folders. If this does harm, restore them there before the join" or nil
 end
 
 -- The services that are bound to a former node ID of a machine. → those that can follow `old_id`, and those that lack their data

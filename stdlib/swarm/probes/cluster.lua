@@ -368,7 +368,7 @@ local one_swarm = {
     homes = evidence{ type = "list", of = text("node ID"), description = "if it runs nowhere: the few active nodes that fit" },
     volumes = evidence{ type = "list", of = text("name"),
                         description = "its local volumes and folders; only set if a join can start a task" },
-    awaits_label = evidence(flag("it has data and runs, and would start another task on a node that gets its labels")),
+    awaits_node = evidence(flag("it has data, and runs with too few tasks, is global, or is scaled to 0")),
     has_data = evidence(flag("it writes to a local volume or to a folder of its machine")),
     overlay = flag("the tasks use a network of the swarm, or the routing mesh"),
     unsuitable_nodes = moving(number("number of ready, active nodes that cannot take a task; only set if a node has several " ..
@@ -402,7 +402,8 @@ local one_swarm = {
   overlay_traffic = evidence{ type = "map", description = "set if overlay networks carry traffic between nodes", keys = {
     working = number("number of tested connections between two nodes that work"),
     broken = { type = "list", description = "the connections that do not work", of = { type = "map", keys = {
-      has_open_ports = flag("another connection between these nodes works"), has_ping = flag("a ping crosses it, but TCP does not"),
+      has_open_ports = flag("another connection between these nodes works"),
+      has_ping = flag("a ping crosses it, but TCP does not"),
       network = text("name of the network"), nodes = { type = "list", of = text("name"), description = "the two nodes" } } } },
     limited = { type = "list", description = "the connections that lose large packets", of = { type = "map", keys = {
       network = text("name of the network"), nodes = { type = "list", of = text("name"), description = "the two nodes" },
@@ -483,8 +484,9 @@ return probe {
       facts = evidence{ type = "map", of = text("value"), description = "outside of a swarm: its values for constraints" },
       saved_tasks = evidence{ type = "list", of = text("path"), description = "the folders in which quorate has saved tasks" },
       only_copies = evidence{ type = "map", of = { type = "list", of = text("service") },
-                              description = "by folder of `saved_tasks`: the services that a reset has saved from another swarm" },
+                              description = "by folder of `saved_tasks`: the services that a reset saved from another swarm" },
       failed_containers = library "swarm/standalone".schema, standalone = library "swarm/running".schema,
+      ended_containers = library "swarm/running".ended_schema,
       runs_tasks = evidence(flag("a task runs on the engine")),
       has_host_ports = evidence(flag("a running container publishes a port for other machines")),
       engine_id = evidence(text("ID of the engine, which outlasts its swarms")),

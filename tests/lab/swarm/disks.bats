@@ -37,7 +37,9 @@ boot_without_disk() {
 # add_to_fstab OPTIONS NODE...
 add_to_fstab() {
 	local node
-	for node in "${@:2}"; do "$lab" ssh "$node" "echo '$(data_of "$node").disk $(data_of "$node") none bind,$1 0 0' >/etc/fstab"; done
+	for node in "${@:2}"; do
+		"$lab" ssh "$node" "echo '$(data_of "$node").disk $(data_of "$node") none bind,$1 0 0' >/etc/fstab"
+	done
 }
 
 # A node's mounts end with its power, so the tests put the data back for good. One node reboots at a time, because the overlay
@@ -145,7 +147,6 @@ mount_as_printed() { "$lab" ssh "$1" "$(said repair | tr -s ' \n' ' ' | grep -oP
 }
 
 @test "no restore ends a new swarm while the old one is intact in another data root" {
-	[[ -e $(data_of node1)/engine-id ]] || skip "without an engine-id, the other root looks like the rest of a move"
 	mkdir "$QUORATE_LAB/backups"
 	echo 'backups: { folder: backups }' >>"$QUORATE_LAB/site.yaml"
 	file=$QUORATE_LAB/backups/night.tgz

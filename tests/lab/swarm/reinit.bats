@@ -89,7 +89,7 @@ settings_of() {
 }
 
 @test "without a running task, only a backup of these machines with missing services is a fault" {
-	lab_up 1 --ssh
+	lab_up 2 --workers 1 --ssh
 	new_desk
 	cp "$QUORATE_LAB"/{site.yaml,ssh_config} "$desk"
 	export SITE=$desk/site.yaml
@@ -97,11 +97,18 @@ settings_of() {
 	echo 'backups: { folder: backups }' >>"$SITE"
 	create_service shop lab/sleep
 	completes swarm/backup --input "file=$desk/backups/night.tgz" --input outage=true --accept-risk swarm.held_quorum
+	docker_on node2 swarm leave
 	start_anew
-	create_service panel lab/sleep
+	docker_on node2 swarm join --token "$(docker_on node1 swarm join-token -q worker)" "$(address_of node1):2377"
+	create_service panel --constraint node.hostname==node2 lab/sleep
 	until_ 60 tasks_run panel 1
 	diagnoses swarm.replaced
 	exits findings 1
+	"$lab" stop node2
+	quorate_as repair repair --yes
+	exits repair 1
+	names repair swarm/restore
+	until_ 60 same node2 containers panel
 	manifest=$(<"$desk/backups/night.tgz.json")
 	jq '.address = "10.1.1.1" | .engine_id = "other"' <<<"$manifest" >"$desk/backups/night.tgz.json"
 	diagnoses '!swarm.replaced'

@@ -91,7 +91,8 @@ engine_process() { "$lab" ssh node2 pidof dockerd; }
 	until_ 30 reaches node2 front store
 	until_ 30 reaches node1 cache www
 	until_ 30 reaches node1 cache 10.7.0.99
-	grep -q '"IPAMOperational":true' "$QUORATE_LAB/node2/data/containers/$(docker_on node2 inspect -f '{{.Id}}' front)/config.v2.json"
+	id=$(docker_on node2 inspect -f '{{.Id}}' front)
+	grep -q '"IPAMOperational":true' "$QUORATE_LAB/node2/data/containers/$id/config.v2.json" # its address is not fixed
 
 	"$lab" kill node2 node3
 	replace node2 node3
@@ -99,4 +100,22 @@ engine_process() { "$lab" ssh node2 pidof dockerd; }
 	completes swarm/recover-quorum
 	start late --network edge
 	until_ 30 reaches node2 late store
+}
+
+@test "a run starts only what its stop has interrupted, and a container after the one that it needs" {
+	lab_up 3 --workers 2 --ssh
+	on_last() { docker_on node3 run -d --name "$1" "${@:2}"; }
+	on_last job --restart on-failure -v out:/out lab/sleep sh -c 'until [ -e /out/go ]; do sleep 0.1; done; echo sent >>/out/log'
+	on_last retired --restart unless-stopped lab/sleep
+	on_last server --restart on-failure lab/sleep
+	on_last agent --restart on-failure --network container:server lab/sleep
+	out=$QUORATE_LAB/node3/data/volumes/out/_data
+	quorate_start run run swarm/restart --input nodes=node2,node3 --yes
+	until_ 60 grep -qs ' start .*node2' "$BATS_FILE_TMPDIR/run.out"
+	touch "$out/go"
+	docker_on node3 stop retired
+	quorate_end run
+	exits run 0
+	same sent cat "$out/log"
+	same $'agent\nserver' docker_on node3 ps --format '{{.Names}}'
 }
