@@ -107,7 +107,8 @@ end)
 test("the loss of the quorum says that services continue only if a task runs", function()
   local function effect(runs_tasks)
     local s = { quorum = { held = false, answering = 1, voters = 3, needed = 2 }, managers = {}, clones = { a = {} },
-                leaders = {}, services = {}, engines = { node1 = { answers = true, local_state = "active", runs_tasks = runs_tasks } } }
+                leaders = {}, services = {},
+                engines = { node1 = { answers = true, local_state = "active", runs_tasks = runs_tasks } } }
     return swarm.no_quorum.when{ swarm = s }[1].evidence[3]:match("^%a+")
   end
   same("Running", effect(true))

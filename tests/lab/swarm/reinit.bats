@@ -105,7 +105,7 @@ settings_of() {
 	diagnoses swarm.replaced
 	exits findings 1
 	"$lab" stop node2
-	quorate_as repair repair --yes
+	quorate_as repair repair --yes --approve swarm/start
 	exits repair 1
 	names repair swarm/restore
 	until_ 60 same node2 containers panel
