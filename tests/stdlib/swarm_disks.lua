@@ -271,6 +271,17 @@ test("a join names a service that runs elsewhere and starts empty, and holds one
   same(nil, decide_for(empty, { running = 0, constraints = { "node.labels.db==1" } }).labels.db)
 end)
 
+test("a hold names each service and each volume", function()
+  local s, wanted = swarm_with(empty, first_place()), list{}
+  for i = 1, 7 do
+    local volumes = E.map(list{ 1, 2, 3, 4, 5, 6, 7 }, function(n) return "v" .. i .. n end)
+    s.services["s" .. i] = { constraints = { "node.labels.db==1" }, homes = list{}, volumes = volumes }
+    wanted = E.concat(wanted, volumes)
+  end
+  local notes = table.concat(arrival.decide(s, { node = "new" }, first_place()).notes)
+  for _, name in ipairs(wanted) do assert(notes:find(name), name) end
+end)
+
 local _ <close> = setmetatable({}, { __close = function() sh("rm -r " .. T) end })
 
 H.run()

@@ -106,8 +106,13 @@ return action {
     local raw = list_without_copies(ctx, via, engine, wanted, with.only)
     local ids, given = objects.ids_in(raw), {}
     for name in pairs(wanted.secrets) do
-      local st = with.secrets and not ids.secrets[name] and ctx.stat(with.secrets .. "/" .. name)
-      given[name] = st and st.kind == "file" or nil
+      local st = with.secrets and ctx.stat(with.secrets .. "/" .. name)
+      local has_file = st and st.kind == "file"
+      given[name] = has_file and not ids.secrets[name] or nil
+      if has_file and ids.secrets[name] then
+        ctx.log("secret " .. name .. " exists, and keeps its present value. Docker does not show this value, so it can DIFFER " ..
+          "from " .. with.secrets .. "/" .. name .. ". Keep that file until the services work")
+      end
     end
     local todo = swarm.plan_recreation(wanted, swarm.portable_objects(raw), { only = with.only, replace = with.replace, given = given })
     refuse_unsupported(ctx, via, release, filter(wanted.services, function(_, name)

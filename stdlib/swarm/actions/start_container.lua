@@ -2,6 +2,8 @@
 
 local standalone = library "swarm/standalone"
 
+local started_here = {} -- by ID. Docker would have started these together, so they are no rivals
+
 return action {
   summary  = "Start a standalone container, unless a running container has one of its volumes",
   describe = "start the container ${name} on ${node}",
@@ -25,7 +27,7 @@ return action {
       local got = engine:get(path .. "/json", { timeout = 20 })
       return got.ok and got.body or lib.fail(ctx, with.node, "GET /containers/" .. with.name, got)
     end
-    local rival, unread = standalone.find_rival(engine, inspect())
+    local rival, unread = standalone.find_rival(engine, inspect(), function(other) return started_here[other.Id] end)
     if rival or unread then
       return ctx.fail(with.node .. ": quorate did not start " .. with.name .. ", because " ..
         (rival and rival .. " runs with one of its volumes" or "it cannot see who uses its volumes (" .. unread .. ")"))
@@ -34,6 +36,7 @@ return action {
     if not started.ok and started.status ~= 304 then
       return lib.fail(ctx, with.node, "POST /containers/" .. with.name .. "/start", started)
     end
+    started_here[with.id] = true
     ctx.sleep(2) -- a program with wrong settings ends at once
     local after = inspect()
     if after.State.Status == "running" and after.RestartCount == 0 then return {} end

@@ -81,7 +81,8 @@ findings.saved_tasks = finding {
       return list{ { severity = "fault", what = what, advice = undeployed, is_lasting = true } }
     end
     return list{ { what = "A folder with saved services has their secrets in plain text", evidence = take(guides, 5),
-                   advice = "If the swarm lacks these services, follow the README. Then delete its folder" } }
+                   advice = "If the swarm lacks these services, follow the README. Delete its folder only when they work, " ..
+                     "because it can have the only copy of a secret" } }
   end,
 }
 

@@ -1,4 +1,4 @@
--- The finding about standalone containers, and the functions with which runbooks start them.
+-- The findings about standalone containers, and the functions with which runbooks start them.
 
 local settling, text = library "swarm/settling", library "common/text"
 local m = {}
@@ -88,6 +88,25 @@ m.container_failed = finding {
     end
     local unread = keys(filter(s.engines, function(e) return select(2, seen(e, "failed_containers")) ~= nil end))
     return r, unread[1] and list{ "whether standalone containers have failed on " .. text.few_names(unread) }
+  end,
+}
+
+m.container_detached = finding {
+  summary = "A standalone container runs without any network",
+  causes = { "Its engine has left a swarm, which takes the overlay networks away.", "A person has disconnected it." },
+  remedy = "Create the container again, or use docker network connect. Its aliases are lost.",
+  severity = "warning",
+  is_symptom = true,
+  needs = { "swarm" },
+  when = function(state)
+    local r = list{}
+    for node, own in pairs(swarm.running_containers(state.swarm)) do
+      for _, container in ipairs(filter(own.containers, "lost_network")) do
+        r[#r + 1] = { what = "The container " .. container.name .. " on " .. node .. " has no network",
+                      advice = library "swarm/running".advise_network(node, container) }
+      end
+    end
+    return r
   end,
 }
 

@@ -10,14 +10,16 @@ local lib = {}
 
 local options = { timeout = 5 }
 local at_once = 16 -- requests to one engine
+local built_in_modes = { "", "default", "bridge", "host", "none", "container" }
 local start_seconds = 2 -- a program with wrong settings ends at once
 
 local function word(description) return { type = "string", description = description } end
 
 lib.schema = { type = "map", evidence = true, description = "set if containers run that belong to no service", keys = {
-  start_id = word("changes with each start of the engine"),
+  start_id = word("changes with each start of the engine"), node_id = word("the node ID of the engine"),
   containers = { type = "list", description = "those with a restart policy or an overlay network", of = { type = "map", keys = {
     name = word("name of the container"), has_policy = { type = "boolean", description = "it has a restart policy" },
+    lost_network = word("the network in which it was created. Set if it has no network at all"),
     networks = { type = "map", description = "its overlay networks, by name", of = { type = "map", keys = {
       aliases = { type = "list", of = word("name"), description = "its other names there" },
       address = word("its IPv4 address"),
@@ -115,6 +117,8 @@ local function read_engine(ctx, name, e)
     local own = { name = standalone.name_of(c), has_policy = facts.has_policy, networks = list_networks(c, facts.aliases) }
     for _, network in pairs(own.networks) do network.is_fixed = (facts.fixed or {})[network.address] end
     local is_detached = next((c.NetworkSettings or {}).Networks or {}) == nil -- as after a leave
+    local mode = (c.HostConfig or {}).NetworkMode or ""
+    own.lost_network = is_detached and not contains(built_in_modes, string.match(mode, "^[^:]*")) and mode or nil
     containers[#containers + 1] = (own.has_policy or next(own.networks) or is_detached) and own or nil
   end
   local start_id = (containers[1] or last_lists[name]) and read_start_id(engine)
@@ -122,7 +126,7 @@ local function read_engine(ctx, name, e)
     last_lists[name] = last_lists[name] or {}
     last_lists[name][start_id] = map(containers, "name")
   end
-  e.standalone = containers[1] and { start_id = start_id, containers = sorted(containers, "name") }
+  e.standalone = containers[1] and { start_id = start_id, node_id = e.node_id, containers = sorted(containers, "name") }
   e.ended_containers = ended[name] and keys(ended[name])
 end
 
@@ -220,7 +224,10 @@ local function restore_one(ctx, node, former, case)
     ended[node][former.name] = true
     return nil
   end
-  if not case.has_restarted or not standalone.has_policy(got.body) then return nil end
+  if not case.has_restarted then return nil end
+  if not standalone.has_policy(got.body) then
+    return "stays down, because it has no restart policy. To start it: docker start " .. former.name
+  end
   if may_be_finished(got.body) and not case.last_list and standalone.policy_of(got.body) ~= "always" then
     return "stays down, because it can have ended before the stop of its engine"
   end
@@ -255,6 +262,12 @@ end
 
 -- ---- judging
 
+-- quorate does not connect it, because its aliases are lost, and a person can have isolated it.
+function lib.advise_network(node, container)
+  return "If it needs the network, create the container again, or run on " .. node .. ": " ..
+    connect_command(container.name, container.lost_network, { aliases = list{} })
+end
+
 -- A sentence for each container that is not as before. `own`: the earlier value of `standalone` of the engine `e`.
 function lib.list_lost(node, own, e)
   local present, why = seen(e, "standalone")
@@ -266,6 +279,9 @@ function lib.list_lost(node, own, e)
     local is_lost = not now and former.has_policy and not contains(e.ended_containers or {}, former.name)
     r[#r + 1] = is_lost and subject .. " ran before, and is down. Look for the cause there (docker logs " .. former.name ..
       "). If it should run: docker start " .. former.name or nil
+    if now and now.lost_network and former.lost_network and e.node_id ~= own.node_id then -- a leave before the run
+      r[#r + 1] = subject .. " has no network. " .. lib.advise_network(node, now)
+    end
     for network, wanted in pairs(now and former.networks or {}) do
       r[#r + 1] = not now.networks[network] and subject .. " has lost the network " .. network .. ". Run there: " ..
         connect_command(former.name, network, wanted) or nil

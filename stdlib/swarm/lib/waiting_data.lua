@@ -32,16 +32,20 @@ local verdicts = { missing = "%s missing", no_folder = "%s missing", empty = "%s
                    unmounted = "%s on a disk that is not mounted", new = "%s newer than the old node",
                    unknown = "may be missing" }
 
+-- People restore what is named, and then release all. So no list of data is shortened.
 local function describe_lack(s, name, service_name)
   local missing, e = lib.find_missing(s, name, s.services[service_name]), s.engines[name] or {}
-  if #missing == 0 then return "The data of " .. service_name .. " was missing on " .. name .. " at its join" end
+  if #missing == 0 then
+    return "The data of " .. service_name .. " (" .. text.names(s.services[service_name].volumes or list{}) ..
+      ") was missing on " .. name .. " at its join"
+  end
   local function reason(volume) return (e.lacks or {})[volume] or seen(e, "volumes") and "missing" or "unknown" end
   local function is_folder(volume) return string.sub(volume, 1, 1) == "/" end
   local alike = filter(missing, function(x) return reason(x) == reason(missing[1]) and is_folder(x) == is_folder(missing[1]) end)
   local others = filter(missing, function(x) return not contains(alike, x) end)
-  return "The " .. (is_folder(alike[1]) and "folder" or "volume") .. text.plural(#alike, " ", "s ") .. text.few_names(alike) ..
+  return "The " .. (is_folder(alike[1]) and "folder" or "volume") .. text.plural(#alike, " ", "s ") .. text.names(alike) ..
     " of " .. service_name .. " " .. string.gsub(verdicts[reason(alike[1])], "%%s", text.plural(#alike, "is", "are")) ..
-    " on " .. name .. (others[1] and ". It also needs " .. text.few_names(others) or "")
+    " on " .. name .. (others[1] and ". It also needs " .. text.names(others) or "")
 end
 
 local function users_of(s, key)
@@ -77,7 +81,7 @@ end
 
 -- Sentences about a result of lib.divide, without the last full stop.
 function lib.describe_held(s, name, held, services)
-  local others, parts = {}, map(take(services, 5), function(service) return describe_lack(s, name, service) end)
+  local others, parts = {}, map(services, function(service) return describe_lack(s, name, service) end)
   parts[1] = parts[1] or seen(s, "services") and "The data of a service was missing on " .. name .. " at its join" or
     "The swarm does not list its services, which may need volumes on " .. name
   for key in pairs(services[1] and held or {}) do
@@ -98,7 +102,7 @@ function lib.describe_empty_start(s, name, record)
   end))
   if #names == 0 then return nil end
   local kind = string.find(lib.find_missing(s, name, s.services[names[1]])[1], "^/") and "folder" or "volume"
-  return table.concat(map(take(names, 5), function(service) return describe_lack(s, name, service) end), ". ") ..
+  return table.concat(map(names, function(service) return describe_lack(s, name, service) end), ". ") ..
     ". The join starts " .. text.few_names(names) .. " with an EMPTY " .. kind .. ". To prevent this, first restore the " ..
     kind .. " there"
 end
@@ -110,7 +114,7 @@ function lib.describe_new_tasks(s, name, record)
     return service.awaits_node and service.running > 0 and placement.may_fit(service, record) and
       any(lib.find_missing(s, name, service), function(x) return (s.engines[name].lacks or {})[x] ~= "no_folder" end)
   end))
-  return names[1] and not record.has_left and text.few_names(names) .. " can start on " .. name .. " with EMPTY volumes or " ..
+  return names[1] and not record.has_left and text.names(names) .. " can start on " .. name .. " with EMPTY volumes or " ..
     "folders. If this does harm, restore them there before the join" or nil
 end
 

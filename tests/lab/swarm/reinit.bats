@@ -154,6 +154,9 @@ settings_of() {
 	"$lab" ssh node1 "$(grep '^  docker ' "$saved/README")"
 	type_in "$(grep -oP '^  \Kquorate .*' "$saved/README" | sed 's/ plan / run /')"
 	exits "$screen" 0
+	names_not "$screen" 'secret key exists'
+	quorate_as again run swarm/recreate-objects --input "file=$desk/saved/objects.json" --input "secrets=$desk/saved/secrets" --yes
+	names again 'secret key exists'
 	diff <(echo "$wanted") <(settings_of rich)
 	docker_on node2 exec "$(docker_on node2 ps -qf name=rich)" cat /etc/key /etc/app.conf |
 		cmp - <(cat "$desk/key" - <<<'colour=blue')

@@ -24,11 +24,12 @@ engine_process() { "$lab" ssh node2 pidof dockerd; }
 	start proxy --restart always --network edge
 	start old-db --restart always --network edge -v data:/data
 	start retired --restart unless-stopped --network edge
+	for name in films series; do start $name --restart always --network edge -v media:/data; done
 	docker_on node2 kill retired
 	"$lab" kill node1 node2
 	"$lab" start node2
 	until_ 90 has_given_up proxy
-	until_ 90 has_given_up old-db
+	for name in old-db films series; do until_ 90 has_given_up $name; done
 	start new-db -v data:/data
 	"$lab" start node1
 	until_ 60 same $'ready\nready' nodes_of node1 .Status.State
@@ -36,7 +37,8 @@ engine_process() { "$lab" ssh node2 pidof dockerd; }
 	exits repair 1
 	names repair old-db new-db
 	names_not repair retired
-	same 'new-db proxy' running
+	same 'films new-db proxy series' running
+	docker_on node2 rm -f films series
 	docker_on node2 update --restart no old-db
 	diagnoses '!swarm.container_failed'
 }
@@ -118,4 +120,18 @@ engine_process() { "$lab" ssh node2 pidof dockerd; }
 	exits run 0
 	same sent cat "$out/log"
 	same $'agent\nserver' docker_on node3 ps --format '{{.Names}}'
+}
+
+@test "a container that a leave by hand has left without a network is named" {
+	docker_on node1 network create -d overlay --attachable edge
+	start front --network edge
+	start on-host --network host
+	start beside --network container:on-host
+	docker_on node2 swarm leave
+	quorate_as run run swarm/reset-node --input nodes=node2 --yes
+	exits run 11
+	names run 'docker network connect edge front'
+	diagnoses swarm.container_detached
+	docker_on node2 network connect edge front
+	diagnoses '!swarm.container_detached'
 }
