@@ -155,7 +155,8 @@ settings_of() {
 	type_in "$(grep -oP '^  \Kquorate .*' "$saved/README" | sed 's/ plan / run /')"
 	exits "$screen" 0
 	names_not "$screen" 'secret key exists'
-	quorate_as again run swarm/recreate-objects --input "file=$desk/saved/objects.json" --input "secrets=$desk/saved/secrets" --yes
+	quorate_as again run swarm/recreate-objects --input "file=$desk/saved/objects.json" \
+		--input "secrets=$desk/saved/secrets" --yes
 	names again 'secret key exists'
 	diff <(echo "$wanted") <(settings_of rich)
 	docker_on node2 exec "$(docker_on node2 ps -qf name=rich)" cat /etc/key /etc/app.conf |
