@@ -106,8 +106,9 @@ settings_of() {
 	exits findings 1
 	"$lab" stop node2
 	quorate_as repair repair --yes --approve swarm/start
-	exits repair 1
-	names repair swarm/restore
+	exits repair 5
+	quorate_as shown repair --yes --input "file=$desk/backups/night.tgz" --approve swarm/restore@show
+	names shown 'services: panel'
 	until_ 60 same node2 containers panel
 	manifest=$(<"$desk/backups/night.tgz.json")
 	jq '.address = "10.1.1.1" | .engine_id = "other"' <<<"$manifest" >"$desk/backups/night.tgz.json"

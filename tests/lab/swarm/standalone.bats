@@ -21,15 +21,13 @@ engine_process() { "$lab" ssh node2 pidof dockerd; }
 # bats test_tags=medium
 @test "repair starts a container that has missed its network, unless another one has its volume" {
 	docker_on node1 network create -d overlay --attachable edge
-	start proxy --restart always --network edge
+	for name in proxy twin; do start $name --restart always --network edge -v shared:/data; done
 	start old-db --restart always --network edge -v data:/data
 	start retired --restart unless-stopped --network edge
-	for name in films series; do start $name --restart always --network edge -v media:/data; done
 	docker_on node2 kill retired
 	"$lab" kill node1 node2
 	"$lab" start node2
-	until_ 90 has_given_up proxy
-	for name in old-db films series; do until_ 90 has_given_up $name; done
+	for name in proxy twin old-db; do until_ 90 has_given_up $name; done
 	start new-db -v data:/data
 	"$lab" start node1
 	until_ 60 same $'ready\nready' nodes_of node1 .Status.State
@@ -37,8 +35,8 @@ engine_process() { "$lab" ssh node2 pidof dockerd; }
 	exits repair 1
 	names repair old-db new-db
 	names_not repair retired
-	same 'films new-db proxy series' running
-	docker_on node2 rm -f films series
+	same 'new-db proxy twin' running
+	docker_on node2 rm -f twin
 	docker_on node2 update --restart no old-db
 	diagnoses '!swarm.container_failed'
 }
