@@ -115,4 +115,26 @@ test("the loss of the quorum says that services continue only if a task runs", f
   same("Nothing", effect(nil))
 end)
 
+test("a container that is gone is lost, unless it has ended before the stop of its engine", function()
+  local engines, running = require "engines", E.library "swarm/running"
+  local function count_lost(node, is_removed_before)
+    local answers = { ["/networks/bridge?scope=local"] = engines.ok{ Id = "first" },
+                      ["/containers/json"] = engines.ok(list{ { Id = "c", Names = { "/db" }, State = "running" } }) }
+    local ctx = engines.world({ [node] = answers }, { node })
+    local function probe()
+      local e = { answers = true, swarm_dir = "unknown" }
+      running.read_all(ctx, { [node] = e })
+      return e
+    end
+    local before = probe().standalone
+    answers["/containers/json"] = engines.ok(list{})
+    if is_removed_before then probe() end
+    answers["/networks/bridge?scope=local"] = engines.ok{ Id = "second" }
+    running.restore(ctx, { [node] = before })
+    return #running.list_lost(node, before, probe())
+  end
+  same(1, count_lost("node1", false))
+  same(0, count_lost("node2", true))
+end)
+
 H.run()

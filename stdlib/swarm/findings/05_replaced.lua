@@ -102,7 +102,7 @@ local function offer_restore(found, state, backup, comparison, now)
   end
   if is_in_use and not comparison.lacking then
     found.severity = "warning"
-    table.insert(found.evidence, 2, "This backup does not list its services, so quorate cannot tell whether some are missing")
+    table.insert(found.evidence, 2, "This backup has no list of its services. Check that the new swarm has all of them")
   end
 end
 

@@ -16,7 +16,7 @@ list_roots() {
 # docker_gwbridge. A failed join also changes the swarm folder (seen on Docker Engine 20.10.24 and 28.5.2).
 is_older() {
 	grep -q docker_gwbridge "$root/network/files/local-kv.db" && [ -d "$root/swarm" ] &&
-		[ -z "$(find "$1/swarm" -type f -newer "$root/swarm")" ]
+		newer=$(find "$1/swarm" -type f -newer "$root/swarm") && [ -z "$newer" ]
 }
 
 # With userns-remap, the engine uses a subfolder UID.GID (https://docs.docker.com/engine/security/userns-remap/).

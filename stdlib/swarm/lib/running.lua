@@ -219,12 +219,12 @@ local function restore_one(ctx, node, former, case)
   local got = ctx.docker(node):get(path_of(former.name) .. "/json", { timeout = 20 })
   if not got.ok and got.status ~= 404 then return "may not run (" .. swarm_lib.silence(got) .. ")" end
   if got.ok and is_up(got.body) then return restore_networks(ctx, node, former, got.body, case) end
-  if not got.ok or may_be_finished(got.body) and case.last_list and not contains(case.last_list, former.name) then
+  if case.last_list and not contains(case.last_list, former.name) and (not got.ok or may_be_finished(got.body)) then
     ended[node] = ended[node] or {}
     ended[node][former.name] = true
     return nil
   end
-  if not case.has_restarted then return nil end
+  if not got.ok or not case.has_restarted then return nil end
   if not standalone.has_policy(got.body) then
     return "stays down, because it has no restart policy. To start it: docker start " .. former.name
   end
