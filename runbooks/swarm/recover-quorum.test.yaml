@@ -833,10 +833,22 @@ cases:
     set: &with_proxy
       swarm.engines.node1.standalone:
         containers: [{ name: proxy, has_policy: true, networks: {} }]
-    expect: { order: [containers] }
+    expect: { order: [force, own_containers, machines] }
+
+  - name: a container of another machine is brought back at the end
+    set: &proxy_on_worker
+      swarm.engines.node4.standalone:
+        containers: [{ name: proxy, has_policy: true, networks: {} }]
+    expect: { order: [agreed, containers] }
+
+  - name: a container of another machine that stays down is named
+    set: *proxy_on_worker
+    happen: { containers: { swarm.engines.node4.standalone: null } }
+    fail: { containers: failed }
+    expect: { exit: 11, message: docker start proxy }
 
   - name: a standalone container that stays down is named
     set: *with_proxy
-    happen: { containers: { swarm.engines.node1.standalone: null } }
-    fail: { containers: failed }
+    happen: { own_containers: { swarm.engines.node1.standalone: null } }
+    fail: { own_containers: failed }
     expect: { exit: 11, message: docker start proxy }

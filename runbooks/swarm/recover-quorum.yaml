@@ -70,6 +70,9 @@ state: { swarm: { probe: swarm.cluster } }
 
 vars:
   containers: ${{ swarm.running_containers(state.swarm) }}
+  own_containers: ${{ swarm.running_containers(state.swarm, { inputs.survivor }) }}
+  other_containers: >-
+    ${{ filter(vars.containers, function(_, name) return name ~= inputs.survivor end) }}
 
 preconditions:
   - id: one-swarm
@@ -168,6 +171,7 @@ steps:
     if: >-
       swarm.autolock_state(state.swarm, inputs.survivor, inputs.autolock) == "on"
       and not swarm.has_quorum(state.swarm) and swarm.obstacle_to_forcing(state.swarm) == ""
+    vars: { root: "${{ state.swarm.engines[inputs.survivor].root_dir }}" }
     setup:
       - id: decrypt
         title: Restart ${{ inputs.survivor }} with a decrypted key, which stays in memory
@@ -175,7 +179,7 @@ steps:
         uses: swarm.decrypt_key
         with:
           node: ${{ inputs.survivor }}
-          root: ${{ state.swarm.engines[inputs.survivor].root_dir }}
+          root: ${{ vars.root }}
           key_file: ${{ inputs.key_file }}
           stop_command: ${{ inputs.stop_engine }}
           start_command: ${{ inputs.start_engine }}
@@ -204,7 +208,7 @@ steps:
         uses: swarm.encrypt_key
         with:
           node: ${{ inputs.survivor }}
-          root: ${{ state.swarm.engines[inputs.survivor].root_dir }}
+          root: ${{ vars.root }}
           stop_command: ${{ inputs.stop_engine }}
           start_command: ${{ inputs.start_engine }}
   - id: key
@@ -216,6 +220,16 @@ steps:
   - id: force
     <<: *force
     if: not state.swarm.quorum.held
+  # The later steps can wait for minutes, or for a person.
+  - id: own_containers
+    title: Revive ${{ swarm.describe_containers(vars.own_containers) }}, if down or disconnected
+    if: count(vars.own_containers) > 0
+    uses: swarm.restore_containers
+    with:
+      before: ${{ vars.own_containers }}
+      forced: >-
+        ${{ not (steps.force.skipped and steps.autolocked.skipped) and inputs.survivor or nil }}
+    on_failure: continue
   # A worker can need half a minute. If no old manager can return, their tasks move first.
   - id: found
     if: not swarm.are_former_managers_wiped(state.swarm)
@@ -297,13 +311,10 @@ steps:
   - { id: agreed, uses: swarm.until_managers_agree, on_failure: continue }
 
   - id: containers
-    title: Revive ${{ swarm.describe_containers(vars.containers) }}, if down or disconnected
-    if: count(vars.containers) > 0
+    title: Revive ${{ swarm.describe_containers(vars.other_containers) }}, if down or disconnected
+    if: count(vars.other_containers) > 0
     uses: swarm.restore_containers
-    with:
-      before: ${{ vars.containers }}
-      forced: >-
-        ${{ not (steps.force.skipped and steps.autolocked.skipped) and inputs.survivor or nil }}
+    with: { before: "${{ vars.other_containers }}" }
     on_failure: continue
 
 postconditions:

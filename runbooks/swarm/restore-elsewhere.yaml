@@ -24,6 +24,7 @@ steps:
   - id: autolocked
     title: Rebuild the swarm with the unlock key
     if: contains(swarm.locked_engines(state.swarm), inputs.node)
+    vars: { root: "${{ state.swarm.engines[inputs.node].root_dir }}" }
     setup:
       - id: decrypt
         title: Restart ${{ inputs.node }} with a decrypted key, which stays in memory
@@ -32,7 +33,7 @@ steps:
         with:
           <<: &engine
             node: ${{ inputs.node }}
-            root: ${{ state.swarm.engines[inputs.node].root_dir }}
+            root: ${{ vars.root }}
             stop_command: ${{ inputs.stop_engine }}
             start_command: ${{ inputs.start_engine }}
           key_file: ${{ inputs.key_file }}

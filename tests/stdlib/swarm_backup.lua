@@ -156,7 +156,7 @@ local pack = { node = "node2", file = "/b/s.tgz", root = "/d", engine = "20.10.2
 
 test("a backup streams the swarm folder, and its manifest says that a key is needed, but not the key", function()
   local got = run("archive", pack, {})
-  same("node2: tar -C /d -czf - swarm > /b/s.tgz.part", table.concat(got.words, "\n"))
+  same("node2: tar -C /d -czf - swarm > /b/s.tgz.part\nhere: readlink -- /b/s.tgz", table.concat(got.words, "\n"))
   local m = got.manifest
   same("swarm 20.10.24 node2 10.0.0.2 c1 true", table.concat({ m.kind, m.engine, m.node, m.address, m.cluster_id, tostring(m.autolock) }, " "))
 end)

@@ -445,8 +445,9 @@ test("a node that connects to a demoted manager must join again, and no firewall
 end)
 
 test("nodes that are missing in the gossip of the leader are a fault, unless they have just connected", function()
-  local function read(peers, seconds)
-    local s = state(function(s) s.services = { web = { overlay = true } } end).swarm
+  local function read(peers, seconds, containers)
+    local s = state(function(s) s.services = not containers and { web = { overlay = true } } or {} end).swarm
+    s.engines.node2.standalone = containers and { containers = containers }
     for id, n in pairs(s.nodes) do n.addr = "10.0.0." .. id:sub(3) end
     local body = { Peers = H.env.map(list(peers), function(ip) return { IP = ip } end) }
     local ctx = { now = function() return swarm.parse_time(now) + seconds * 1000 end,
@@ -459,6 +460,8 @@ test("nodes that are missing in the gossip of the leader are a fault, unless the
   same("warning: The overlay networks are split: node1 has no contact with node2", read({ "10.0.0.1", "10.0.0.3" }, 30))
   same("", read({ "10.0.0.1", "192.0.2.2", "192.0.2.3" }, 300))
   same("", read({}, 300))
+  assert(read({ "10.0.0.1" }, 300, list{ { networks = { edge = {} } } }):find("^fault"))
+  same("", read({ "10.0.0.1" }, 300, list{ { networks = {} } }))
 end)
 
 test("a manager that has the ingress network, but not even itself as a peer, needs the restart", function()

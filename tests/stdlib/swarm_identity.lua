@@ -78,6 +78,7 @@ test("a backup replaces only a file of its own swarm", function()
     local ctx = {}
     function ctx.stat(path) return files[path] and { kind = "file", size = #files[path] } end
     function ctx.text(path) return files[path] end
+    function ctx.exec() return { ok = false } end
     function ctx.archive() return { ok = false, members = {} } end
     function ctx.write(path, text) files[path] = text return true end
     function ctx.rename(from, to) files[to], files[from] = files[from], nil return true end
@@ -90,6 +91,11 @@ test("a backup replaces only a file of its own swarm", function()
   local name, files = keep{ [path] = "data", [path .. ".json"] = old, ["b.d/s.of-old.tar.gz"] = "older" }
   same("b.d/s.of-old-2.tar.gz", name)
   same(old, files[name .. ".json"])
+end)
+
+test("a backup names the target of the link that it replaces", function()
+  local ctx = { stat = function() end, exec = function() return { ok = true, stdout = "/mnt/nas/s.tar.gz\n" } end }
+  assert(E.library "swarm/former_backup".keep(ctx, "s.tar.gz", "new"):find("/mnt/nas/s.tar.gz, which does NOT", 1, true))
 end)
 
 test("a backup stops the manager without data, and then the one with the fewest tasks", function()
@@ -135,6 +141,21 @@ test("a container that is gone is lost, unless it has ended before the stop of i
   end
   same(1, count_lost("node1", false))
   same(0, count_lost("node2", true))
+end)
+
+test("a fixed address must return, and the plan names an address that may be fixed", function()
+  local running = E.library "swarm/running"
+  local function with_address(address, is_fixed)
+    local networks = { edge = { aliases = list{}, address = address, is_fixed = is_fixed } }
+    return { containers = list{ { name = "db", has_policy = true, networks = networks } } }
+  end
+  local function list_lost(is_fixed, address)
+    return running.list_lost("node1", with_address("10.7.0.9", is_fixed), { standalone = with_address(address) })
+  end
+  assert(list_lost(true, "10.7.0.2")[1]:find("docker network connect --ip 10.7.0.9 edge db", 1, true))
+  same(0, #list_lost(true, "10.7.0.9") + #list_lost(false, "10.7.0.2") + #list_lost(nil, "10.7.0.2"))
+  assert(running.describe_unknown_addresses{ node1 = with_address("10.7.0.9") }:find("db on node1"))
+  same(nil, running.describe_unknown_addresses{ node1 = with_address("10.7.0.9", false) })
 end)
 
 H.run()

@@ -18,7 +18,7 @@ return action {
                origin = { type = "map", default = {}, description = "more facts for the manifest, from swarm.backup_origin" },
                autolock = { type = "boolean", default = false, description = "whether the unlock key is needed for a restore" } },
   outputs  = { file = { type = "path", description = "path of the archive" },
-               kept = { type = "string", description = "names the former file, if it was not a backup of this swarm" } },
+               kept = { type = "string", description = "names the former file, if it was a link or belonged to another swarm" } },
   changes  = list{},
   on_unknown = "again",
   settle   = "1s",

@@ -2,6 +2,7 @@
 -- The action declares no loss, because the copy keeps the record, and a question would prolong the outage.
 
 local control, log_file = library "swarm/engine_control", library "swarm/log_file"
+local folder_exchange = library "swarm/folder_exchange"
 
 -- quorate can have been killed just after the cut. A locked engine has not read its log yet, so it proves nothing.
 local function state_after_start(ctx, node)
@@ -26,7 +27,7 @@ return action {
   membership = "swarm",
 
   effect = function(state, with)
-    if not control.after_exchange(state, with) then return false, "the engine runs" end
+    if not folder_exchange.after_exchange(state, with) then return false, "the engine runs" end
   end,
 
   run = function(ctx, with)

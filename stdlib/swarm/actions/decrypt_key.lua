@@ -25,7 +25,7 @@ end
 return action {
   summary  = "Restart an autolocked manager with a decrypted key, which stays in memory",
   describe = "restart the engine of ${node} with a decrypted key",
-  timeout  = "8m",
+  timeout  = "30m",
   inputs   = {
     node = { type = "node", required = true, description = "the manager" },
     root = { type = "string", required = true, description = "DockerRootDir of its engine" },

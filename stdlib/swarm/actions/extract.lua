@@ -2,6 +2,7 @@
 -- deletes it. swarm.unpack and swarm.put_in_place replace the folder in two steps. Only the second step needs a stopped engine.
 
 local control = library "swarm/engine_control"
+local folder_exchange = library "swarm/folder_exchange"
 
 return action {
   summary  = "Replace a node's swarm folder by the folder in a backup, and keep the old folder; the engine must be stopped",
@@ -17,19 +18,19 @@ return action {
   on_unknown = "again",
   membership = "swarm",
 
-  attests = function(state, with) return control.attests(state, with) end,
+  attests = function(state, with) return folder_exchange.attests(state, with) end,
 
-  effect = function(state, with) return control.after_exchange(state, with) end,
-  outcomes = { started = function(state, with) return control.after_early_start(state, with) end },
+  effect = function(state, with) return folder_exchange.after_exchange(state, with) end,
+  outcomes = { started = function(state, with) return folder_exchange.after_early_start(state, with) end },
   outcome_texts = { started = "fails, and the timer starts the engine with its old folder" },
 
   run = function(ctx, with)
     local timer = control.find_timer(ctx, with.node)
-    local why = control.renewing(ctx, timer, function() return control.unpack(ctx, with.node, with.file, with.root) end)
+    local why = control.renewing(ctx, timer, function() return folder_exchange.unpack(ctx, with.node, with.file, with.root) end)
     if why then
       if timer then control.renew(ctx, timer, 1) end
       return ctx.fail(why)
     end
-    return { aside = control.exchange(ctx, with.node, with.root) }
+    return { aside = folder_exchange.exchange(ctx, with.node, with.root) }
   end,
 }

@@ -1,7 +1,7 @@
 -- Replace the swarm folder of a node by the folder that swarm.unpack has unpacked. The node's engine must be stopped. quorate renames the old folder, and never
 -- deletes it.
 
-local control = library "swarm/engine_control"
+local folder_exchange = library "swarm/folder_exchange"
 
 return action {
   summary  = "Replace a node's swarm folder by the folder that swarm.unpack has unpacked, and keep the old folder; the engine must be stopped",
@@ -16,11 +16,11 @@ return action {
   on_unknown = "again",
   membership = "swarm",
 
-  effect = function(state, with) return control.after_exchange(state, with) end,
-  outcomes = { started = function(state, with) return control.after_early_start(state, with) end },
+  effect = function(state, with) return folder_exchange.after_exchange(state, with) end,
+  outcomes = { started = function(state, with) return folder_exchange.after_early_start(state, with) end },
   outcome_texts = { started = "fails, and the timer starts the engine with its old folder" },
 
   run = function(ctx, with)
-    return { aside = control.exchange(ctx, with.node, with.root) }
+    return { aside = folder_exchange.exchange(ctx, with.node, with.root) }
   end,
 }

@@ -96,7 +96,7 @@ end
 return action {
   summary  = "Start or restart an engine, and first move damaged files aside that can be rebuilt",
   describe = "start the engine of ${node}",
-  timeout  = "15m",
+  timeout  = "35m",
   inputs   = {
     node = { type = "node", required = true, description = "node that has the engine" },
     node_id = { type = "string", required = true, description = "node ID that its files must have" },
@@ -146,7 +146,7 @@ return action {
       if must_demote and not e.answers then set_role(ctx, with, "manager") end
       if not e.answers then has_started, problem = true, start(ctx, with) end
     end
-    e = restart.await_engine(ctx, node)
+    e = restart.await_engine(ctx, node, u.root)
     if not e.answers or e.local_state == "error" then
       if must_demote and not e.answers then set_role(ctx, with, "worker") end
       return fail(ctx, node, e, problem)

@@ -29,7 +29,7 @@ end
 return action {
   summary  = "Restart an engine, and unlock it",
   describe = "restart the engine of ${node}",
-  timeout  = "12m",
+  timeout  = "35m",
   inputs   = {
     node = { type = "node", required = true, description = "node that has the engine" },
     hangs = { type = "boolean", default = false, description = "quorate may kill the engine, if it still does not answer" },

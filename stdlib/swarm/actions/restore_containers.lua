@@ -20,6 +20,10 @@ return action {
     end
   end,
 
+  preview = function(_, with)
+    return { text = list{ type(with.before) == "table" and running.describe_unknown_addresses(with.before) or nil } }
+  end,
+
   run = function(ctx, with)
     running.restore(ctx, with.before, with.forced)
     return {}

@@ -9,7 +9,7 @@ local registration, stopped_manager = library "swarm/registration", library "swa
 return action {
   summary  = "Start the engine of a node with a command of the site, and unlock the engine if another manager returns the key",
   describe = "start the engine of ${node}",
-  timeout  = "10m",
+  timeout  = "30m",
   inputs   = { node = { type = "node", required = true, description = "node that has the engine" },
                command = { type = "list", items = "string", default = { "systemctl", "start", "docker" },
                            description = "command that starts the engine on the node. If it contains {node}, it runs on this machine, and {node} stands for the node's name" },
@@ -60,10 +60,11 @@ return action {
       if state == "fired" then
         ctx.log(node .. ": the timer has already begun to start its engine")
         local has_started = lib.poll(ctx, 60, 1, function() return lib.info(ctx, node, 30).ok end)
-        if has_started then return restart.await_engine(ctx, node) end
+        if has_started then return restart.await_engine(ctx, node, with.root) end
       end
-      done = control.run(ctx, node, with.command)
-      return done.ok and restart.await_engine(ctx, node) or {}
+      local started
+      started, done = restart.start(ctx, node, with.command, with.root)
+      return started
     end)
     if not e.answers then
       done = done or { ok = true, command = "the start by its timer" }

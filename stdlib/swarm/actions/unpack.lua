@@ -3,7 +3,7 @@
 -- This step also requires the approval and the attestations of a restore, so that quorate requests them before it stops the engine.
 
 local address, own_addresses = library "common/address", library "swarm/own_addresses"
-local control, node_key = library "swarm/engine_control", library "swarm/node_key"
+local folder_exchange, node_key = library "swarm/folder_exchange", library "swarm/node_key"
 local saved_tasks, task_data, text = library "swarm/saved_tasks", library "swarm/task_data", library "common/text"
 
 -- → why the unlock key does not fit the backup, or nil
@@ -74,7 +74,7 @@ return action {
   membership = "swarm",
 
   attests = function(state, with)
-    return control.attests({ swarm = library "swarm/unused".without(state.swarm, with.replaces) }, with)
+    return folder_exchange.attests({ swarm = library "swarm/unused".without(state.swarm, with.replaces) }, with)
   end,
   effect = function() return { kept = "" } end,
 
@@ -90,7 +90,7 @@ return action {
 
   run = function(ctx, with)
     local why = check_unlock_key(ctx, with) or
-      control.unpack(ctx, with.node, with.file, with.root, with.old_address and readdress(ctx, with))
+      folder_exchange.unpack(ctx, with.node, with.file, with.root, with.old_address and readdress(ctx, with))
     if why then return ctx.fail(why) end
     if not with.made or with.lose_tasks then return { kept = "" } end
     local answers, promised = task_data.read_members(ctx), saved_tasks.list_promised()

@@ -157,10 +157,7 @@ findings.tasks_missing = finding {
     if not is_judged(s) then return nil end
     local services, why = seen(s, "services")
     if not services then return nil, list{ "the services (" .. tostring(why) .. ")" } end
-    local held = library "swarm/waiting_data".list_held(s) -- swarm.data_missing reports them
-    local faulty = filter(health.survey(s).faulty, function(name)
-      return not any(held, function(x) return library "swarm/waiting_data".is_affected(s, x, name) end)
-    end)
+    local faulty = library "swarm/waiting_data".without_held(s, health.survey(s).faulty) -- swarm.data_missing reports those
     local r = describe_all(s, group_by_cause(s, faulty, fault_heading), now, function(found, names)
       local first = services[names[1]]
       local of_engine = find(health.causes(first), "restart")

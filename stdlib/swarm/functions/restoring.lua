@@ -1,7 +1,7 @@
 -- Decisions of swarm/restore and its helper swarm/restore-elsewhere.
 
 local address, own_addresses = library "common/address", library "swarm/own_addresses"
-local control, forwarding, text = library "swarm/engine_control", library "swarm/forwarding", library "common/text"
+local folder_exchange, forwarding, text = library "swarm/folder_exchange", library "swarm/forwarding", library "common/text"
 local replacement, unused = library "swarm/replacement", library "swarm/unused"
 local restoring = {}
 
@@ -176,7 +176,7 @@ restoring.restore_needs = func {
       open[need.id], texts[#texts + 1] = found and true, found
       lacks_machine = lacks_machine or found ~= nil and need.is_machine
     end
-    local old_managers = control.attests({ swarm = s }, { node = not lacks_machine and inputs.node or nil,
+    local old_managers = folder_exchange.attests({ swarm = s }, { node = not lacks_machine and inputs.node or nil,
                                                           old_address = case.new and inputs.address })
     local unattested = filter(keys(old_managers), function(name) return not contains(run.attested or {}, name) end)
     local words = map(unattested, function(name) return s.engines[name] and name or name .. ":untried" end)

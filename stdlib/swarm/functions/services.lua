@@ -64,7 +64,8 @@ services.underreplicated_services = func {
 services.tasks_may_start = func {
   summary = "tasks_may_start(swarm) → whether a service lacks tasks, and the swarm has a node that may take them",
   call = function(s)
-    return any(health.survey(s).lacking, function(name) return not placement.lacks_node(s, s.services[name]) end)
+    local lacking = library "swarm/waiting_data".without_held(s, health.survey(s).lacking)
+    return any(lacking, function(name) return not placement.lacks_node(s, s.services[name]) end)
   end,
 }
 

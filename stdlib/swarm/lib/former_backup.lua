@@ -22,14 +22,21 @@ local function choose_name(ctx, file, id)
   return name
 end
 
+-- People point a link to another disk, or to their newest file. The new backup replaces the link in both cases.
+local function describe_link(ctx, file)
+  local got = ctx.exec{ argv = list{ "readlink", "--", file }, timeout = 20, reads = true }
+  return got.ok and "on this machine: " .. string.match(got.stdout, "[^\n]*") .. ", which does NOT have the new " ..
+    "backup. A file has replaced the link " .. file or ""
+end
+
 -- The manifest is copied first, so that an interruption never separates the file from it.
--- → a line for the output `kept`, or "" if the file may be replaced; nil and the reason after a failure
+-- → a line for the output `kept`, or "" if nothing is kept; nil and the reason after a failure
 function lib.keep(ctx, file, cluster_id)
   local st = ctx.stat(file)
-  if not st or st.kind ~= "file" or st.size == 0 then return "" end
+  if not st or st.kind ~= "file" or st.size == 0 then return describe_link(ctx, file) end
   local manifest = ctx.text(file .. ".json", 65536)
   local id = read_cluster_id(ctx, file, manifest)
-  if id == cluster_id then return "" end
+  if id == cluster_id then return describe_link(ctx, file) end
   local name, ok, why = choose_name(ctx, file, id), true, nil
   if manifest then ok, why = ctx.write(name .. ".json", manifest) end
   if ok then ok, why = ctx.rename(file, name) end

@@ -54,7 +54,8 @@ end
 -- → the value of state.swarm.gossip_gap, or nil. `r`: the swarm with nodes and services. `raw`: those of the API.
 function lib.read(ctx, manager, engines, r, raw)
   local ready = filter(r.nodes, function(n) return n.state == "ready" and not n.ghost end)
-  if count(ready) < 2 or not any(seen(r, "services") or {}, "overlay") then return nil end
+  local is_needed = any(seen(r, "services") or {}, "overlay") or any(engines, library "swarm/running".uses_overlay)
+  if count(ready) < 2 or not is_needed then return nil end
   local e, ingress = engines[manager], read_settled_ingress(ctx, manager)
   if not ingress then return nil end
   local peers, is_outside = ingress.Peers or {}, is_outside_gossip(ingress, e) or nil

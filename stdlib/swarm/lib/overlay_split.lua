@@ -42,8 +42,9 @@ local function describe_links(links)
   end)
 end
 
--- Whether one of these nodes runs a task that needs an overlay network.
+-- Whether one of these nodes runs a task or a container that needs an overlay network.
 local function has_overlay_tasks(s, names)
+  if any(names, function(name) return library "swarm/running".uses_overlay(s.engines[name] or {}) end) then return true end
   local is_named = {}
   for _, name in ipairs(names) do is_named[name] = true end
   return any(seen(s, "services") or {}, function(service)

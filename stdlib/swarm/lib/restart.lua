@@ -9,17 +9,45 @@ local lib = {}
 -- (seen on Docker Engine 20.10.24).
 local patience, crash_time = 120, 15
 
--- Waits until an engine answers after its start, or has died. → the engine, as from swarm.ask_engine
-function lib.await_engine(ctx, node)
+-- Without a leader, an engine waits this long for the overlay network of each standalone container, one after the other, before
+-- it answers (RestartSwarmContainers in daemon/daemon.go of moby; seen on Docker Engine 20.10.24 and 28.5.2).
+local attachment_time, longest_delay = 20, 1200
+
+local attached_script = [[
+cd "$1/containers" && grep -l '"HasSwarmEndpoint":true' */config.v2.json | xargs -r grep -l '"Managed":false' | wc -l
+]]
+
+local function read_delay(ctx, node, root)
+  local got = root and ctx.exec{ argv = list{ "sh", "-c", attached_script, "quorate", root }, on = node, timeout = 20,
+                                 reads = true }
+  return math.min(attachment_time * (got and got.ok and tonumber(got.stdout) or 0), longest_delay)
+end
+
+-- Waits until an engine answers after its start, or has died. `root` can be nil. → the engine, as from swarm.ask_engine
+function lib.await_engine(ctx, node, root)
   local e, last_alive = nil, ctx.now()
-  swarm_lib.poll(ctx, patience, 1, function()
+  local function has_settled()
     e = swarm.ask_engine(ctx, node)
     if e.answers then return true end
-    local has_shell = ctx.nodes[node].shell == "ssh"
-    if not has_shell or (startup.read(ctx, node, e) or {}).has_process ~= false then last_alive = ctx.now() end
+    local facts = ctx.nodes[node].shell == "ssh" and startup.read(ctx, node, e) or {}
+    if facts.has_process ~= false then last_alive = ctx.now() end
+    root = root or facts.root
     return ctx.now() - last_alive > crash_time * 1000
-  end)
+  end
+  if swarm_lib.poll(ctx, patience, 1, has_settled) then return e end
+  local delay = ctx.nodes[node].shell and read_delay(ctx, node, root) or 0
+  if delay > 0 then
+    ctx.log(node .. ": its engine can need " .. delay .. " s more, because it waits for the overlay networks of its containers")
+    swarm_lib.poll(ctx, delay, 1, has_settled)
+  end
   return e
+end
+
+-- Runs the start command, and waits for the engine. `systemctl start` can take as long as the engine, which continues after a
+-- timeout. → the engine, or {} if the command has failed; and the result of control.run
+function lib.start(ctx, node, command, root)
+  local done = control.run(ctx, node, command)
+  return (done.ok or done.failure == "timeout") and lib.await_engine(ctx, node, root) or {}, done
 end
 
 -- Why an engine does not answer after its start. `start`: the result of control.run.
@@ -57,8 +85,9 @@ function lib.around(ctx, with, change)
     elseif not changed.ok then
       problem = "quorate could not change the files of its engine: " .. tostring(changed.message)
     end
-    local start = state ~= "runs" and control.run(ctx, node, with.start_command)
-    is_up = not start or start.ok and lib.await_engine(ctx, node).answers
+    local e, start = { answers = true }, nil
+    if state ~= "runs" then e, start = lib.start(ctx, node, with.start_command, with.root) end
+    is_up = e.answers
     if not is_up then problem = problem or lib.describe_failure(ctx, node, start) end
   end)
   if is_up then control.remove_timer(ctx, timer) end

@@ -262,6 +262,22 @@ end
 
 -- ---- judging
 
+function lib.uses_overlay(e)
+  return any((seen(e, "standalone") or { containers = {} }).containers, function(c) return next(c.networks) ~= nil end)
+end
+
+-- For the plan. `before`: see lib.restore. → a sentence, or nil
+function lib.describe_unknown_addresses(before)
+  local names = list{}
+  for node, own in pairs(before) do
+    for _, c in ipairs(own.containers) do
+      names[#names + 1] = any(c.networks, function(n) return n.is_fixed == nil end) and c.name .. " on " .. node or nil
+    end
+  end
+  return names[1] and "Without a root shell, quorate cannot see whether an address in an overlay network is fixed (--ip). So " ..
+    text.few_names(names) .. " can get another one."
+end
+
 -- quorate does not connect it, because its aliases are lost, and a person can have isolated it.
 function lib.advise_network(node, container)
   return "If it needs the network, create the container again, or run on " .. node .. ": " ..
@@ -283,8 +299,14 @@ function lib.list_lost(node, own, e)
       r[#r + 1] = subject .. " has no network. " .. lib.advise_network(node, now)
     end
     for network, wanted in pairs(now and former.networks or {}) do
-      r[#r + 1] = not now.networks[network] and subject .. " has lost the network " .. network .. ". Run there: " ..
-        connect_command(former.name, network, wanted) or nil
+      local present_address = (now.networks[network] or {}).address
+      if not present_address then
+        r[#r + 1] = subject .. " has lost the network " .. network .. ". Run there: " ..
+          connect_command(former.name, network, wanted)
+      elseif wanted.is_fixed and present_address ~= wanted.address then
+        r[#r + 1] = subject .. " has lost its fixed address " .. wanted.address .. " in " .. network .. ". When no task has " ..
+          "this address, disconnect the container, and run there: " .. connect_command(former.name, network, wanted)
+      end
     end
   end
   return r

@@ -55,7 +55,8 @@ local function bind_to_machine(stored, host, nodes, notes)
   if #kept < #old or has_data and all(nodes, function(name) return name == nodes[1] end) then
     template.Placement = template.Placement or {}
     template.Placement.Constraints = concat(kept, list{ "node.hostname==" .. host })
-    notes[#notes + 1] = stored.Name .. " has the new constraint node.hostname==" .. host .. ", so that it finds its data."
+    notes[#notes + 1] = "objects.json gives " .. stored.Name .. " the constraint node.hostname==" .. host .. ", so that it " ..
+      "finds its data. If the swarm has this service already, it stays unchanged, and can run WITHOUT this data."
   elseif has_data then
     notes[#notes + 1] = stored.Name .. " has local data on several nodes. Give it a constraint, or it can start without it."
   end

@@ -184,9 +184,14 @@ function lib.list_held(s)
 end
 
 -- Whether a service waits for an entry of lib.list_held.
-function lib.is_affected(s, held, name)
+local function is_affected(s, held, name)
   return contains(held.services, name) or s.services[name].running == 0 and
     any(placement.needed_labels(s.services[name]), function(value, key) return (held.labels or {})[key] == value end)
+end
+
+function lib.without_held(s, names)
+  local holds = names[1] and lib.list_held(s)
+  return filter(names, function(name) return not any(holds, function(held) return is_affected(s, held, name) end) end)
 end
 
 function lib.advise(held) return "Restore the data on " .. held.name .. ". Then run on a manager: " .. held.command end

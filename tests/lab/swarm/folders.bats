@@ -110,3 +110,15 @@ replace_worker() {
 		"$lab" ssh node2 "touch $folder/new"
 	done
 }
+
+@test "a run does not wait for the second replica that it holds" {
+	lab_up 2 --workers 1 --ssh
+	for node in node1 node2; do docker_on node1 node update --label-add db=1 $node; done
+	"$lab" service db 2 --constraint node.labels.db==1 --replicas-max-per-node 1 --mount source=db,target=/data \
+		--stop-signal SIGKILL
+	replace_worker true
+	quorate_as run run swarm/reset-node --input nodes=node2 --yes
+	exits run 11
+	names run db=1
+	step_ended 'reset[node2].services' ok
+}

@@ -133,3 +133,14 @@ engine_process() { "$lab" ssh node2 pidof dockerd; }
 	docker_on node2 network connect edge front
 	diagnoses '!swarm.container_detached'
 }
+
+@test "an autolocked recovery waits for an engine that its containers delay" {
+	lab_up 3 --autolock --ssh
+	docker_on node1 network create -d overlay --attachable edge
+	for name in c{1..7}; do start "$name" --restart always --network edge --stop-signal SIGKILL; done
+	"$lab" kill node1 node3
+	until_ 60 no_quorum node2
+	completes swarm/recover-quorum --attest node1,node3 --input managers=1 --input grace=0s --input replacements=1s \
+		--input key_file="$QUORATE_LAB/unlock-key"
+	same 'c1 c2 c3 c4 c5 c6 c7' running
+}
