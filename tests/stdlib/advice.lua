@@ -30,6 +30,7 @@ local exceptions = {
   { "stdlib/swarm/lib/overlay_mtu.lua", "docker network rm" },
   -- These texts are scripts that actions run.
   { "stdlib/swarm/lib/folder_exchange.lua", "rm -rf" },
+  { "stdlib/swarm/lib/engine_control.lua", "rm -rf" },
   { "stdlib/app/actions/stop.lua", "xargs -r docker rm" },
   { "stdlib/app/actions/finish.lua", "restore/data restore/quorate" },
 }
