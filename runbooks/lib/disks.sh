@@ -58,9 +58,12 @@ q_list_unmounted() {
 }
 
 # q_find_unmounted PATH: prints the lines of q_list_unmounted for the disks at or above this path, which need not exist.
+# A missing disk does not matter if the path is on another one that is mounted below it.
 q_find_unmounted() {
   q_list_unmounted | while read -r q_when q_file q_point; do
     case $1/ in "$q_point"/*) ;; *) case $(q_resolve "$1")/ in "$(q_resolve "$q_point")"/*) ;; *) continue ;; esac ;; esac
+    q_list_mounted | BELOW=$(q_resolve "$q_point")/ ABOVE=$(q_resolve "$1")/ awk '
+      index($0, ENVIRON["BELOW"]) == 1 && index(ENVIRON["ABOVE"], $0 "/") == 1 { is_found = 1 } END { exit is_found }' || continue
     printf '%s %s %s\n' "$q_when" "$q_file" "$q_point"
   done
 }

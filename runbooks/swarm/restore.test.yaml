@@ -565,6 +565,14 @@ cases:
     set: { <<: *anew, swarm.cluster.id: old }
     expect: { verdict: refused, message: has its quorum }
 
+  - name: a worker of a third swarm is remaining work
+    happen:
+      recover.agreed:
+        swarm.cluster.id: restored
+        swarm.engines.node4: { answers: true, control: false, local_state: active, node_id: stray,
+          members: {}, tasks: { shop: 1 }, tasks_of: third }
+    expect: { exit: 11, message: wrong backup }
+
   - name: a standalone container is brought back
     set: &with_proxy
       swarm.engines.node1.standalone:

@@ -323,6 +323,12 @@ postconditions:
     check: swarm.recovery_problem(state.swarm) == ""
     message: ${{ swarm.recovery_problem(state.swarm) }}
     fix: ${{ swarm.repair_fix(state.swarm) }}
+  - id: right-swarm
+    check: count(swarm.abandoned_workers(state.swarm)) == 0
+    message: >-
+      ${{ table.concat(swarm.abandoned_workers(state.swarm), ", ") }} still run the tasks of a swarm
+      with another ID, so this can be the wrong backup. Do not restart them.
+    fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: enough-managers
     check: state.swarm.quorum.voters >= (inputs.managers or 1)
     message: >-

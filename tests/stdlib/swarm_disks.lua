@@ -52,6 +52,16 @@ test("an unmounted disk at or above the data root makes the machine silent", fun
   same(T .. "/etc/systemd/system/data.mount", e.elsewhere.disks[1].file)
 end)
 
+test("a missing disk above the disk of a path is no sign", function()
+  local ctx = machine(fstab(T, "nofail") .. " && echo '1 0 8:1 / " .. T .. "/data rw - ext4 /dev/b rw' >mountinfo")
+  local function find_unmounted(path)
+    local functions = E.library "common/disks.sh":gsub("/proc/self/mountinfo", T .. "/mountinfo")
+    return ctx.exec{ argv = list{ "sh", "-c", functions .. 'q_find_unmounted "$1"', "sh", T .. path } }.stdout
+  end
+  same("", find_unmounted("/data/db") .. find_unmounted("/data"))
+  assert(find_unmounted("/database"):find("^boot"))
+end)
+
 test("noauto, a comment, a mounted disk and a disk elsewhere are no sign", function()
   for _, setup in ipairs{ fstab(T .. "/data", "rw,noauto"), fstab(T .. "/dat", "nofail"), fstab(T .. "/data/volumes", "nofail"),
                           fstab("/", "defaults"), fstab("none", "sw"), "echo '#x " .. T .. " ext4 nofail' >etc/fstab", "true",
@@ -163,7 +173,7 @@ local function lack(setup, case)
   return local_data.find_lacks(ctx, "node2", e, mounts_of(bind(T .. "/db")), {}, { alive_at = case.alive_at or past })[T .. "/db"]
 end
 
-test("a folder has the data if it has entries before the join, or if the old node has had it", function()
+test("a folder has the data if it has a file before the join, or if the old node has had it", function()
   same(nil, lack("mkdir db && touch db/.hidden", {}))
   same(nil, lack("touch db", {}), "a file")
   same("no_folder", lack("true", {}))
@@ -171,6 +181,7 @@ test("a folder has the data if it has entries before the join, or if the old nod
   same("unmounted", lack("mkdir db && touch db/x && " .. fstab(T .. "/db", "nofail"), { alive_at = future }))
   if sh("stat -c %W " .. T):match("^0") then return print("# SKIP this file system has no times of birth") end
   same("empty", lack("mkdir -p db/lost+found", {}))
+  same("empty", lack("mkdir -p db/data/1 db/lost+found && touch db/lost+found/7", {}))
   same("new", lack("mkdir db && touch db/x", { state = "active" }))
   same(nil, lack("mkdir db", { alive_at = future }))
   same(nil, lack("mkdir db && touch db/x", { state = "active", alive_at = future }))
@@ -269,6 +280,21 @@ test("a join names a service that runs elsewhere and starts empty, and holds one
   assert(named.notes[1]:find("store") and named.labels.db and not named.rest)
   same(nil, decide_for(full, { running = 1 }).notes[1])
   same(nil, decide_for(empty, { running = 0, constraints = { "node.labels.db==1" } }).labels.db)
+end)
+
+test("a service with 0 replicas keeps no other one down, and none on a machine that has only left", function()
+  local function has_label(with_db, left)
+    local s = swarm_with({ volumes = list{ "/srv" } }, first_place())
+    s.services.bound, s.services.db = nil, with_db and s.services.db or nil
+    s.services.dump = { mode = "replicated", desired = 0, running = 0, awaits_node = true, volumes = list{ "dumps" },
+                        constraints = { "Node.Labels.db==1" } }
+    local decision = arrival.decide(s, { node = "new", left = left }, first_place())
+    return decision.labels.db ~= nil, decision.notes[1]
+  end
+  same(false, (has_label(false, false)))
+  same(true, (has_label(false, true)))
+  local is_given, note = has_label(true, false)
+  assert(is_given and note:find("dump can start"))
 end)
 
 test("a hold names each service and each volume", function()

@@ -93,6 +93,17 @@ test("a backup replaces only a file of its own swarm", function()
   same(old, files[name .. ".json"])
 end)
 
+test("without a manager, the workers choose among the backups of two swarms", function()
+  local function advise(of)
+    local s = { managers = {}, nodes = {}, engines = { node2 = { answers = true, local_state = "active", tasks_of = of } } }
+    local files = E.map(list{ "new", "old" }, function(id) return { file = id, kind = "swarm", cluster_id = id, made = 0 } end)
+    return select(2, E.library "swarm/leaderless".restore_advice({ swarm = s, backup_folder = { files = files } }, now))
+  end
+  same("old", advise("old").inputs.file)
+  local fix, evidence = advise(nil)
+  assert(fix.inputs.file == "new" and evidence:find("old is of ANOTHER swarm"))
+end)
+
 test("a backup names the target of the link that it replaces", function()
   local ctx = { stat = function() end, exec = function() return { ok = true, stdout = "/mnt/nas/s.tar.gz\n" } end }
   assert(E.library "swarm/former_backup".keep(ctx, "s.tar.gz", "new"):find("/mnt/nas/s.tar.gz, which does NOT", 1, true))

@@ -1,4 +1,4 @@
--- Start the standalone containers that a stop of their engine has left down, and connect those that have lost an overlay
+-- Start the standalone containers that a stop of their engine has left down, and connect those that have lost a
 -- network (see lib/running.lua). A container that stays down does not fail the step, so that the run can finish its other work.
 -- The postcondition swarm.describe_lost_containers judges the result.
 

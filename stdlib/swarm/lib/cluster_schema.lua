@@ -168,7 +168,7 @@ return { type = "map", keys = {
     volumes = evidence{ type = "list", of = text("name"), description = "those of the services' `volumes` whose data it has" },
     lacks = library "swarm/local_data".schema,
     tasks = evidence{ type = "map", of = number("running tasks"), description = "by service, if no leader reports them" },
-    tasks_of = evidence(text("ID of the swarm of these tasks, if the node has no record")),
+    tasks_of = evidence(text("ID of the swarm of its tasks, if no manager has a record of the node")),
     facts = evidence{ type = "map", of = text("value"), description = "outside of a swarm: its values for constraints" },
     saved_tasks = evidence{ type = "list", of = text("path"), description = "the folders in which quorate has saved tasks" },
     only_copies = evidence{ type = "map", of = { type = "list", of = text("service") },

@@ -144,10 +144,16 @@ function lib.has_no_manager(s)
   return not s.split and seen(s.quorum, "held") ~= true and #swarm.survivors(s) == 0 and #lib.refusing(s) == 0
 end
 
--- The newest backup of a swarm that has no known defect, or nil. state.backup_folder lists the newest file first.
+-- The newest backup that has no known defect, or nil; and the newest one of another swarm. The swarm of the workers comes first.
+-- state.backup_folder lists the newest file first.
 local function newest_backup(state)
-  local folder = seen(state, "backup_folder")
-  return folder and find(folder.files, function(f) return f.kind == "swarm" and not f.problem end)
+  local files = filter((seen(state, "backup_folder") or { files = list{} }).files, function(f)
+    return f.kind == "swarm" and not f.problem
+  end)
+  local best = find(files, function(f)
+    return any(state.swarm.engines, function(e) return e.tasks_of and e.tasks_of == f.cluster_id end)
+  end) or files[1]
+  return best, (find(files, function(f) return f.cluster_id and best.cluster_id and f.cluster_id ~= best.cluster_id end))
 end
 
 -- A manager that starts with a valid certificate renews it at once if most of its lifetime has passed (calculateRandomExpiry in
@@ -187,7 +193,7 @@ end
 
 -- The advice and the fix for a swarm without an intact manager. Also returns a text that describes the backup, or nil.
 function lib.restore_advice(state, now)
-  local s, backup, first = state.swarm, newest_backup(state), list{}
+  local s, first, backup, other = state.swarm, list{}, newest_backup(state)
   local known = s.managers
   local function may_be_manager(name) return next(known) == nil or
     any(known, function(m) return m.name == name or not m.name end) end
@@ -226,7 +232,8 @@ function lib.restore_advice(state, now)
   local hours = (swarm.parse_time(now) - backup.made) // 3600000
   local age = hours < 48 and math.max(0, hours) .. " h" or hours // 24 .. " days"
   return #first > 0 and table.concat(first, ". ") or nil, { runbook = "swarm/restore", inputs = { file = backup.file } },
-    "The newest backup is " .. backup.file .. " (" .. age .. " old)"
+    "The newest backup " .. (other and "of the swarm " .. backup.cluster_id .. " " or "") .. "is " .. backup.file ..
+    " (" .. age .. " old)" .. (other and ". " .. other.file .. " is of ANOTHER swarm. Check which one you want" or "")
 end
 
 return lib

@@ -9,6 +9,7 @@ local lib = {}
 local function parse(service)
   return map(service.constraints or list{}, function(source)
     local key, operator, value = string.match(source, "^%s*(.-)%s*([=!]=)%s*(.-)%s*$")
+    key = string.find(string.lower(key or ""), "^node%.labels%.") and "node.labels." .. string.sub(key, 13) or key
     return { key = key or "", equal = operator == "==", value = string.lower(value or ""), written = value }
   end)
 end

@@ -3,7 +3,7 @@
 # Prints a line for each path: its number, its state, and its time of birth in seconds, or 0 if that is not known. The states are:
 #   unmounted  a disk at or above it is missing      missing  it does not exist
 #   other      no folder, or on a file server        unknown  unreadable
-#   empty      it has at most lost+found             full     it has other entries
+#   empty      it has only folders, or lost+found    full     it has a file
 examine() {
 	if q_find_unmounted "$1" | grep -q "^boot "; then echo unmounted && return; fi
 	[ -e "$1" ] || { echo missing && return; }
@@ -11,7 +11,7 @@ examine() {
 	case $(stat -f -c %T "$1") in
 	nfs* | cifs | smb* | ceph | fuse | fuseblk | gfs* | ocfs2 | lustre | gpfs) echo other && return ;;
 	esac
-	entry=$(find "$1/" -mindepth 1 -maxdepth 1 ! -name lost+found -print -quit) || { echo unknown && return; }
+	entry=$(find "$1/" -name lost+found -prune -o ! -type d -print -quit) || { echo unknown && return; }
 	if [ -n "$entry" ]; then echo full; else echo empty; fi
 }
 

@@ -1,6 +1,6 @@
 -- Lists the standalone containers that run, and brings them back after a run has interrupted them. Docker does not:
 -- - An engine that starts locked or without a manager leaves a container in an overlay network down.
--- - A leave takes the overlay networks from a running container.
+-- - A leave takes each attachable network from a running container, also a local one.
 -- - After a force or a restore, a container keeps its interface, but no other node finds it.
 -- (Seen on Docker Engine 20.10.24 and 28.5.2.)
 
@@ -17,12 +17,13 @@ local function word(description) return { type = "string", description = descrip
 
 lib.schema = { type = "map", evidence = true, description = "set if containers run that belong to no service", keys = {
   start_id = word("changes with each start of the engine"), node_id = word("the node ID of the engine"),
-  containers = { type = "list", description = "those with a restart policy or an overlay network", of = { type = "map", keys = {
+  containers = { type = "list", description = "those with a restart policy or a network of users", of = { type = "map", keys = {
     name = word("name of the container"), has_policy = { type = "boolean", description = "it has a restart policy" },
     lost_network = word("the network in which it was created. Set if it has no network at all"),
-    networks = { type = "map", description = "its overlay networks, by name", of = { type = "map", keys = {
+    networks = { type = "map", description = "the networks of users, by name", of = { type = "map", keys = {
       aliases = { type = "list", of = word("name"), description = "its other names there" },
-      address = word("its IPv4 address"),
+      links = { type = "list", of = word("CONTAINER:NAME"), description = "its names for other containers there" },
+      address = word("its IPv4 address"), has_gateway = { type = "boolean", description = "an overlay network has none" },
       is_fixed = { type = "boolean", description = "a person has chosen it. Unknown without a root shell" } } } } } } } } }
 
 lib.ended_schema = { type = "list", evidence = true, of = word("name"),
@@ -36,20 +37,28 @@ local function read_start_id(engine)
   return got.ok and got.body.Id or nil
 end
 
--- An overlay network has no gateway. Nor has an internal bridge, so lib.restore asks for the scope. `listed`: the container in
--- GET /containers/json, which lacks the aliases.
-local function list_networks(listed, aliases)
-  local attached = filter((listed.NetworkSettings or {}).Networks or {}, function(n)
-    return (n.IPAddress or "") ~= "" and (n.Gateway or "") == ""
+-- `listed`: the container in GET /containers/json. `names`: what it lacks, by network. In an overlay network, the API shows each
+-- address as chosen. So only an address that it does not show is known not to be fixed.
+local function list_networks(listed, names)
+  local attached = filter((listed.NetworkSettings or {}).Networks or {}, function(n, name)
+    return (n.IPAddress or "") ~= "" and name ~= "bridge"
   end)
-  return map(attached, function(n, name) return { aliases = copy(aliases[name] or list{}), address = n.IPAddress } end)
+  return map(attached, function(n, name)
+    local network = copy(names[name] or { aliases = list{} })
+    network.address, network.has_gateway = n.IPAddress, (n.Gateway or "") ~= "" or nil
+    if ((n.IPAMConfig or {}).IPv4Address or "") == "" then network.is_fixed = false end
+    return network
+  end)
 end
+
+local function is_undecided(network) return network.is_fixed == nil end
 
 local function describe(container)
   local short_id = string.sub(container.Id, 1, 12)
   return { has_policy = standalone.has_policy(container),
-           aliases = map((container.NetworkSettings or {}).Networks or {}, function(n)
-             return filter(n.Aliases or list{}, function(alias) return alias ~= short_id end)
+           names = map((container.NetworkSettings or {}).Networks or {}, function(n)
+             return { aliases = filter(n.Aliases or list{}, function(alias) return alias ~= short_id end),
+                      links = (n.Links or {})[1] and n.Links or nil }
            end) }
 end
 
@@ -67,8 +76,8 @@ local function inspect_new(ctx, engine, listed)
   end
 end
 
--- Arguments: ROOT ID... In an overlay network, the API shows each address as chosen. Only the file of the container tells them
--- apart (IPAMOperational in daemon/network/settings.go of moby; seen on Docker Engine 20.10.24 and 28.5.2).
+-- Arguments: ROOT ID... Only the file of a container shows that the swarm has chosen its address (IPAMOperational in
+-- daemon/network/settings.go of moby; seen on Docker Engine 20.10.24 and 28.5.2).
 local addresses_script = [[
 cd "$1/containers" && shift || exit
 for id; do grep -oE '"IPAddress":"[0-9.]+"|"IPAMOperational":[a-z]+' "$id/config.v2.json" | tr -d '\n'; echo; done
@@ -77,7 +86,7 @@ for id; do grep -oE '"IPAddress":"[0-9.]+"|"IPAMOperational":[a-z]+' "$id/config
 -- Sets `fixed` in the entries of `inspected`: { [address] = whether a person has chosen it }
 local function read_fixed_addresses(ctx, name, e, listed)
   local ids = map(filter(listed, function(c)
-    return inspected[c.Id] and not inspected[c.Id].fixed and next(list_networks(c, {})) ~= nil
+    return inspected[c.Id] and not inspected[c.Id].fixed and any(list_networks(c, {}), is_undecided)
   end), "Id")
   if #ids == 0 or e.swarm_dir == "unknown" then return end
   local argv = concat(list{ "sh", "-c", addresses_script, "quorate", e.root_dir }, ids)
@@ -113,9 +122,9 @@ local function read_engine(ctx, name, e)
   read_fixed_addresses(ctx, name, e, listed)
   local containers = list{}
   for _, c in ipairs(listed) do
-    local facts = inspected[c.Id] or { has_policy = true, aliases = {} } -- lib.restore reads the policy again
-    local own = { name = standalone.name_of(c), has_policy = facts.has_policy, networks = list_networks(c, facts.aliases) }
-    for _, network in pairs(own.networks) do network.is_fixed = (facts.fixed or {})[network.address] end
+    local facts = inspected[c.Id] or { has_policy = true, names = {} } -- lib.restore reads the policy again
+    local own = { name = standalone.name_of(c), has_policy = facts.has_policy, networks = list_networks(c, facts.names) }
+    for _, network in pairs(filter(own.networks, is_undecided)) do network.is_fixed = (facts.fixed or {})[network.address] end
     local is_detached = next((c.NetworkSettings or {}).Networks or {}) == nil -- as after a leave
     local mode = (c.HostConfig or {}).NetworkMode or ""
     own.lost_network = is_detached and not contains(built_in_modes, string.match(mode, "^[^:]*")) and mode or nil
@@ -157,9 +166,11 @@ local function start(ctx, node, container, name, former)
 end
 
 local function connect_command(name, network, wanted)
-  local aliases = table.concat(map(wanted.aliases, function(alias) return "--alias " .. text.shell_word(alias) .. " " end))
-  return "docker network connect " .. (wanted.is_fixed and "--ip " .. wanted.address .. " " or "") .. aliases ..
-    text.shell_word(network) .. " " .. name
+  local function repeat_option(option, words)
+    return table.concat(map(words or list{}, function(one) return option .. " " .. text.shell_word(one) .. " " end))
+  end
+  return "docker network connect " .. (wanted.is_fixed and "--ip " .. wanted.address .. " " or "") ..
+    repeat_option("--alias", wanted.aliases) .. repeat_option("--link", wanted.links) .. text.shell_word(network) .. " " .. name
 end
 
 -- The engine keeps an address that it is given. If a task has it later, the container does not start. So only a fixed one
@@ -167,7 +178,8 @@ end
 local function connect(ctx, node, name, network, wanted, is_attached)
   local engine, path = ctx.docker(node), "/networks/" .. docker.quoted(network)
   local function attach(addr)
-    local settings = { Aliases = wanted.aliases[1] and wanted.aliases, IPAMConfig = addr and { IPv4Address = addr } }
+    local settings = { Aliases = wanted.aliases[1] and wanted.aliases, Links = wanted.links,
+                       IPAMConfig = addr and { IPv4Address = addr } }
     return engine:post(path .. "/connect", { Container = name, EndpointConfig = next(settings) and settings }, { timeout = 60 })
   end
   if is_attached then engine:post(path .. "/disconnect", { Container = name }, { timeout = 60 }) end
@@ -248,7 +260,7 @@ end
 
 -- For a run. `before`: values of `standalone`, by node. `forced`: the name of a forced manager, or nil.
 function lib.restore(ctx, before, forced)
-  local has_networks = any(before, function(own) return any(own.containers, function(c) return next(c.networks) end) end)
+  local has_networks = any(before, function(own) return lib.uses_overlay{ standalone = own } end)
   local attachments = has_networks and read_attachments(ctx) or nil
   ctx.all(map(before, function(own, node)
     return function()
@@ -262,8 +274,9 @@ end
 
 -- ---- judging
 
+-- An internal bridge counts, too.
 function lib.uses_overlay(e)
-  return any((seen(e, "standalone") or { containers = {} }).containers, function(c) return next(c.networks) ~= nil end)
+  return any((seen(e, "standalone") or { containers = {} }).containers, function(c) return not all(c.networks, "has_gateway") end)
 end
 
 -- For the plan. `before`: see lib.restore. → a sentence, or nil
@@ -271,10 +284,10 @@ function lib.describe_unknown_addresses(before)
   local names = list{}
   for node, own in pairs(before) do
     for _, c in ipairs(own.containers) do
-      names[#names + 1] = any(c.networks, function(n) return n.is_fixed == nil end) and c.name .. " on " .. node or nil
+      names[#names + 1] = any(c.networks, is_undecided) and c.name .. " on " .. node or nil
     end
   end
-  return names[1] and "Without a root shell, quorate cannot see whether an address in an overlay network is fixed (--ip). So " ..
+  return names[1] and "Without a root shell, quorate cannot see whether an address is fixed (--ip). So " ..
     text.few_names(names) .. " can get another one."
 end
 

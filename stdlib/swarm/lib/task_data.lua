@@ -40,10 +40,23 @@ end
 
 function lib.service_names(tasks) return keys(count_by_service(tasks)) end
 
+local function read_swarm_id(ctx, name, e)
+  return library "swarm/startup".read_cluster_id((ctx.read(name, e.root_dir .. "/swarm/certificates/swarm-node.crt", 65536)))
+end
+
+-- Without a manager, a few workers show which backup belongs to them.
+local function read_swarm_ids(ctx, s)
+  local workers = filter(s.engines, function(e) return e.answers and e.node_id and e.swarm_dir == "present" end)
+  ctx.all(map(take(keys(workers), 3), function(name)
+    return function() workers[name].tasks_of = read_swarm_id(ctx, name, workers[name]) end
+  end))
+end
+
 -- For the probe: sets `tasks` in the engines about which no leader reports. Without a leader, only the managers are asked,
 -- because the workers can be many, and a recovery does not stop their tasks.
 function lib.read_all(ctx, s)
   local has_quorum = swarm.has_quorum(s)
+  if not any(s.engines, "control") then read_swarm_ids(ctx, s) end
   local unreported = filter(s.engines, function(e)
     if not e.answers or e.local_state == "inactive" then return false end
     if not has_quorum then return e.control end
@@ -56,8 +69,7 @@ function lib.read_all(ctx, s)
       if not tasks or #tasks == 0 then return end
       e.tasks = count_by_service(tasks)
       if has_quorum and e.swarm_dir == "present" and not s.nodes[e.node_id or ""] then
-        local certificate = ctx.read(name, e.root_dir .. "/swarm/certificates/swarm-node.crt", 65536)
-        e.tasks_of = library "swarm/startup".read_cluster_id(certificate)
+        e.tasks_of = read_swarm_id(ctx, name, e)
       end
     end
   end))

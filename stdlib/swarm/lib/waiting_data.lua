@@ -18,15 +18,17 @@ end
 local function place_of(s, name) return places.all(s)[name] or {} end
 
 -- The volumes and folders of a service whose data the engine `name` is not known to have. `has_left`: this run has taken the
--- machine out of the swarm with its disk, so only a visible lack counts.
+-- machine out of the swarm with its disk, so only a visible lack counts with which a task would start.
 function lib.find_missing(s, name, service, has_left)
   local e = s.engines[name] or {}
   local present = seen(e, "volumes") or {}
   return filter(service.volumes or list{}, function(volume)
-    local is_invisible = contains({ "unknown", "undated" }, (e.lacks or {})[volume] or "")
-    return not contains(present, volume) and not (has_left and is_invisible)
+    local reason = (e.lacks or {})[volume] or (e.local_state or "inactive") == "inactive" and "missing" or "unknown"
+    return not contains(present, volume) and not (has_left and contains({ "unknown", "undated", "no_folder" }, reason))
   end)
 end
+
+local function is_parked(service) return service.mode == "replicated" and service.desired == 0 end
 
 local verdicts = { missing = "%s missing", no_folder = "%s missing", empty = "%s empty", undated = "%s empty",
                    unmounted = "%s on a disk that is not mounted", new = "%s newer than the old node",
@@ -36,8 +38,8 @@ local verdicts = { missing = "%s missing", no_folder = "%s missing", empty = "%s
 local function describe_lack(s, name, service_name)
   local missing, e = lib.find_missing(s, name, s.services[service_name]), s.engines[name] or {}
   if #missing == 0 then
-    return "The data of " .. service_name .. " (" .. text.names(s.services[service_name].volumes or list{}) ..
-      ") was missing on " .. name .. " at its join"
+    return "Data was missing on " .. name .. " at its join, and quorate cannot tell whether that of " .. service_name .. " (" ..
+      text.names(s.services[service_name].volumes or list{}) .. ") is right"
   end
   local function reason(volume) return (e.lacks or {})[volume] or seen(e, "volumes") and "missing" or "unknown" end
   local function is_folder(volume) return string.sub(volume, 1, 1) == "/" end
@@ -50,6 +52,12 @@ end
 
 local function users_of(s, key)
   return keys(filter(s.services, function(service) return placement.needed_labels(service)[key] ~= nil end))
+end
+
+-- A service with 0 replicas can be a job whose volume has never existed. So it keeps no other service down.
+local function may_hold(s, service, key, record)
+  return not is_parked(service) or
+    not record.has_left and all(users_of(s, key), function(user) return is_parked(s.services[user]) end)
 end
 
 local function with_labels(record, labels)
@@ -71,7 +79,8 @@ function lib.divide(s, name, record, labels)
       return labels[key] ~= nil and (record.labels or {})[key] ~= labels[key]
     end))
     local key = sorted(new, function(label) return held[label] and 0 or #users_of(s, label) end)[1]
-    local must_wait = key and (stored[key] or #lib.find_missing(s, name, service, record.has_left) > 0)
+    local must_wait = key and (stored[key] or
+      #lib.find_missing(s, name, service, record.has_left) > 0 and may_hold(s, service, key, record))
     if must_wait and placement.may_fit(service, with_labels(record, labels)) then
       given[key], held[key], services[#services + 1] = nil, labels[key], service_name
     end
@@ -111,7 +120,7 @@ end
 -- labels that the machine gets. → a sentence without the full stop, or nil
 function lib.describe_new_tasks(s, name, record)
   local names = keys(filter(seen(s, "services") or {}, function(service)
-    return service.awaits_node and service.running > 0 and placement.may_fit(service, record) and
+    return service.awaits_node and (service.running > 0 or is_parked(service)) and placement.may_fit(service, record) and
       any(lib.find_missing(s, name, service), function(x) return (s.engines[name].lacks or {})[x] ~= "no_folder" end)
   end))
   return names[1] and not record.has_left and text.names(names) .. " can start on " .. name .. " with EMPTY volumes or " ..

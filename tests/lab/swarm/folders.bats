@@ -43,6 +43,7 @@ replace_worker() {
 	service bound "node.id==$(swarm_of node2 .NodeID)" "type=bind,source=$folder"
 	service device node.labels.device==1 "source=device,volume-opt=type=none,volume-opt=o=bind,volume-opt=device=$folder-device"
 	service socket node.labels.socket==1 type=bind,source=/run/sockets
+	"$lab" service dump 0 --constraint node.labels.bind==1 --mount source=dumps,target=/data
 	completes swarm/reset-node --input nodes=node2
 	runs_again bind bound device socket
 	docker_on node2 swarm leave
@@ -59,7 +60,7 @@ replace_worker() {
 }
 
 @test "empty folders hold their services, and files that appear later release nothing" {
-	replace_worker "mkdir -p $folder/lost+found $folder-device /run/sockets"
+	replace_worker "mkdir -p $folder/lost+found $folder-device/data /run/sockets"
 	quorate_as run run swarm/reset-node --input nodes=node2 --yes
 	exits run 11
 	names run "$folder" bind=1 device=1 bound

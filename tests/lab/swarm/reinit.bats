@@ -78,6 +78,11 @@ settings_of() {
 	cmp "$kept" "$desk/old.tgz"
 	names run "$kept"
 	diagnoses swarm.replaced '!swarm.other_swarm'
+	docker_on node1 swarm leave --force
+	type_in 'quorate diagnose'
+	names "$screen" "file=$kept"
+	quorate_as wrong run swarm/restore --input "file=$desk/backups/night.tgz" --yes
+	exits wrong 11
 
 	type_in 'quorate repair'
 	exits "$screen" 5

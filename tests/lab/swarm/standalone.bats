@@ -87,10 +87,19 @@ engine_process() { "$lab" ssh node2 pidof dockerd; }
 	start fixed --network edge --ip 10.7.0.99
 	docker_on node1 run -d --name cache --restart always --network edge --network-alias store lab/sleep
 	start front --restart always --network edge --network-alias www
+	docker_on node2 network create --attachable shop
+	docker_on node2 network create --internal backend
+	start db --restart always --network shop --network-alias orders
+	docker_on node2 network connect shop front
+	for name in one two three; do start $name --restart always --network backend --stop-signal SIGKILL; done
+	docker_on node1 run -d --name linked --restart always --network edge --link cache:upstream lab/sleep
 	completes swarm/reset-node --input nodes=node2
 	until_ 30 reaches node2 front store
+	reaches node2 front orders
 	until_ 30 reaches node1 cache www
 	until_ 30 reaches node1 cache 10.7.0.99
+	docker_on node2 rm -f one # so the others get new addresses
+	completes swarm/restart --input nodes=node2
 	id=$(docker_on node2 inspect -f '{{.Id}}' front)
 	grep -q '"IPAMOperational":true' "$QUORATE_LAB/node2/data/containers/$id/config.v2.json" # its address is not fixed
 
@@ -100,6 +109,7 @@ engine_process() { "$lab" ssh node2 pidof dockerd; }
 	completes swarm/recover-quorum
 	start late --network edge
 	until_ 30 reaches node2 late store
+	reaches node1 linked upstream
 }
 
 @test "a run starts only what its stop has interrupted, and a container after the one that it needs" {
