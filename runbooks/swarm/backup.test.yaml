@@ -267,3 +267,17 @@ cases:
     happen:
       back: { swarm.services.web.movable_volumes: { names: [data], nodes: [node3], is_new: true } }
     expect: { exit: 11, message: with an empty volume }
+
+  - name: a service that can move away from its volume costs no backup
+    inputs: { node: node2 }
+    set:
+      swarm.services.web.movable_volumes:
+        { names: [data], nodes: [node2], can_move: true, constraint: node.hostname==node2 }
+    expect: { exit: 0, order: ["stop", archive] }
+
+  - name: the overlay networks of an only manager get time, and fail no backup
+    world: worlds/one-manager.yaml
+    inputs: { outage: true }
+    accept: [swarm.held_quorum]
+    happen: { overlay: { swarm.gossip_gap: { from: node1, missing: [node4] } } }
+    expect: { exit: 0, order: [start, overlay] }

@@ -95,7 +95,9 @@ preconditions:
       (${{ suggest('diagnose') }}).
     fix: ${{ swarm.other_backup_node(state.swarm) }}
   - id: not-the-leader
-    check: not swarm.is_leader(state.swarm, inputs.node) or state.swarm.quorum.voters == 1
+    check: >-
+      not swarm.is_leader(state.swarm, inputs.node) or state.swarm.quorum.voters == 1
+      or swarm.must_stop_leader(state.swarm)
     message: >-
       ${{ inputs.node }} is the leader, and stopping it would interrupt the swarm for a short time.
       A backup needs another manager that the quorum can spare.
@@ -113,6 +115,12 @@ preconditions:
       ${{ inputs.node }} is the only manager. While its engine is stopped, the swarm cannot schedule
       tasks or accept changes. The applications on this machine STOP, too.
     fix: ${{ swarm.accept_outage(state.swarm, "swarm/backup", inputs) }}
+  - id: volumes-stay
+    severity: warning
+    check: count(swarm.services_at_risk(state.swarm, { inputs.node }, {})) == 0
+    message: >-
+      ${{ swarm.describe_moves(state.swarm,
+      swarm.services_at_risk(state.swarm, { inputs.node }, {})) }}
   - id: key-available
     severity: warning
     check: >-
@@ -187,6 +195,10 @@ steps:
       swarm unlock on ${{ inputs.node }}.
 
   - { id: services, uses: swarm.until_tasks_started, on_failure: continue }
+  - id: overlay
+    if: state.swarm.quorum.voters == 1
+    uses: swarm.until_overlay_joined
+    on_failure: continue
 
   - id: containers
     title: Revive ${{ swarm.describe_containers(vars.containers) }}, if down or disconnected

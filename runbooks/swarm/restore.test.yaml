@@ -565,6 +565,10 @@ cases:
     set: { <<: *anew, swarm.cluster.id: old }
     expect: { verdict: refused, message: has its quorum }
 
+  - name: a worker that has rebooted without a manager does not stop the restore
+    set: { swarm.engines.node4.local_state: pending }
+    expect: { exit: 0 }
+
   - name: a worker of a third swarm is remaining work
     happen:
       recover.agreed:

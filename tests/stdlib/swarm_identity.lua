@@ -119,6 +119,10 @@ test("a backup stops the manager without data, and then the one with the fewest 
   s.services.db = { has_data = true, spread = { id3 = 1 } }
   s.services.web.spread.id2 = 9
   same("node2", swarm.best_backup_node(s))
+  s.services.web.movable_volumes = { can_move = true }
+  same("node1", swarm.best_backup_node(s), "the leader, because the services of both others would move")
+  s.services.web.spread.id1 = 1
+  same(false, swarm.must_stop_leader(s))
 end)
 
 test("the loss of the quorum says that services continue only if a task runs", function()

@@ -146,8 +146,10 @@ return action {
     if not pids then return refuse("quorate could not find its folder " .. known.root .. " and its process through a shell (" .. why .. ")") end
     if #pids == 0 then return refuse("no engine has files open in " .. known.root .. ", so quorate would not be able to detect the end of its process") end
     local _, key_problem = node_key.read_checked_key(ctx, with, swarm.ControlAvailable)
-    local refusal = key_problem or startup.check_settings(ctx, node, known.root)
+    local refusal, doubt = startup.check_settings(ctx, node, known.root)
+    refusal = key_problem or refusal
     if refusal then return ctx.fail(node .. ": quorate did not stop its engine. " .. refusal) end
+    if doubt then ctx.log(node .. ": " .. doubt) end
     local danger = risk(ctx, swarm, with.only_manager)
     if danger then return refuse("the swarm could lose its quorum (" .. danger .. ")") end
     local start, timer = with.start_command or control.start_command(with.command), nil

@@ -45,7 +45,9 @@ end
 -- The restored manager has its old ID and labels at once, so quorate cannot hold its services back.
 local function describe_volumes(ctx, node)
   local got = library "swarm/last_probe".engine(node) and ctx.docker(node):get("/volumes", { timeout = 10 }) or {}
-  local names = got.ok and filter(map(got.body.Volumes or list{}, "Name"), task_data.is_named)
+  local names = got.ok and filter(map(got.body.Volumes or list{}, "Name"), function(name)
+    return task_data.is_named(name) and name ~= "quorate-lock"
+  end)
   local present = names and ", and " .. node .. " has " .. (names[1] and text.few_names(sorted(names)) or "none") or ""
   return "The backup has no volumes" .. present .. ". First restore the missing volumes and folders of the old manager, or " ..
     "services start EMPTY."

@@ -41,6 +41,10 @@ findings.data_elsewhere = finding {
       r[#r].advice = "Find out which disk has the right data. If it is the present one, remove the entry, so that no reboot " ..
         "mounts the other"
     end
+    local late = keys(filter(s.engines, "has_unused_disk"))
+    r[#r + 1] = late[1] and { severity = "warning", what = "Docker on " .. text.few_names(late) .. " does not use its disk",
+      evidence = list{ "The disk was mounted after the start of the engine, and has the state of another node" },
+      advice = "Find out which state is right before the next start of the engine, which takes that of the disk" }
     return r
   end,
 }

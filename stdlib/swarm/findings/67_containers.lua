@@ -51,7 +51,7 @@ m.describe_containers = func {
     for node, own in pairs(before) do
       for _, container in ipairs(own.containers) do names[#names + 1] = container.name .. " on " .. node end
     end
-    return text.few_names(names)
+    return names[1] and text.few_names(names) or "the standalone containers"
   end,
 }
 

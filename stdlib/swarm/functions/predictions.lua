@@ -111,6 +111,10 @@ predictions.after_workers_ready = func {
     for id, n in pairs(s.nodes) do
       if names[id] and (n.role ~= "manager" or n.in_raft) then n.state = "ready" end
     end
+    for _, e in pairs(s.engines) do -- a worker that has started without a manager is pending until it finds one
+      local is_worker = e.node_id and not e.control and not (e.members or {})[e.node_id]
+      if is_worker and e.local_state == "pending" and not e.has_old_root then e.local_state, e.error = "active", nil end
+    end
     return s
   end,
 }

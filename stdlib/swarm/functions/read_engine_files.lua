@@ -62,8 +62,9 @@ return func {
     if not names then return unseen(tostring(why)) end
     local pem, pem_why = ctx.read(node, root .. "/swarm/certificates/swarm-node.crt", 65536)
     if not is_own(ctx, node, info, pem) then
-      local may_be_mounted_late = pem and (info.Swarm or {}).LocalNodeState == "inactive"
-      r.is_folder_unused = may_be_mounted_late and library "swarm/data_root".is_unused(ctx, node, root) or nil
+      local is_mounted_late = pem and library "swarm/data_root".is_unused(ctx, node, root) or nil
+      local is_inactive = (info.Swarm or {}).LocalNodeState == "inactive"
+      r.is_folder_unused, r.has_unused_disk = is_inactive and is_mounted_late or nil, not is_inactive and is_mounted_late or nil
       if not r.is_folder_unused then return unseen(root .. " may belong to another engine") end
     end
     local saved = filter(names, function(name) return string.find(name, "^swarm%.quorate%-tasks%-%d+$") ~= nil end)

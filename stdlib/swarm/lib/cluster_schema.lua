@@ -143,6 +143,7 @@ return { type = "map", keys = {
     stored_logs = library "swarm/leftovers".stored_logs_schema, reach = library "swarm/reach".schema,
     elsewhere = library "swarm/data_root".schema, other_roots = library "swarm/data_root".other_roots_schema,
     is_folder_unused = evidence(flag("the engine has started before its disk was mounted, and does not use this disk yet")),
+    has_unused_disk = evidence(flag("the same, but the engine is in a swarm, and the disk has the state of another node")),
     has_old_root = evidence(flag("the engine trusts another root CA than its swarm has")),
     stored_id = evidence(text("node ID of a locked engine, from its files. `members` is then from its files, too")),
     url_address = evidence(text("IP address in the engine's URL, if it differs from the address in the site")),

@@ -182,6 +182,11 @@ end
 function lib.find_hidden_swarm(s)
   local name = swarm.has_quorum(s) and swarm.leader_name(s)
   local e = s.engines[name or ""] or {}
+  if e.has_unused_disk then
+    return "The old swarm can be intact in " .. e.root_dir .. " of " .. name .. ". Docker has started before this disk was " ..
+      "mounted", "To use the disk, stop Docker on " .. name .. ", check that the disk is still mounted, and start Docker. " ..
+      "This ends the new swarm, whose files stay below the mount. To keep the new swarm, unmount the disk, and remove its entry"
+  end
   local found = e.elsewhere or e.other_roots and { disks = list{}, others = e.other_roots }
   if not found then return nil end
   local place = found.disks[1] and "on the disk " .. found.disks[1].point or "in " .. found.others[1]

@@ -38,7 +38,7 @@ local function describe_links(links)
     table.insert(by_pair[pair], link.network)
   end
   return map(keys(by_pair), function(pair)
-    return "Tasks on " .. pair .. " do not reach each other in " .. text.few_names(by_pair[pair])
+    return "Tasks on " .. pair .. " do not reach each other in " .. text.few_names(unique(by_pair[pair]))
   end)
 end
 

@@ -180,9 +180,10 @@ function lib.list_held(s)
     local shown_id = id == library "swarm".future_id(name) and "NEW_ID" or id
     if n then
       local _, held, services = lib.divide(s, name, n, (places.find_missing(n, place)))
-      r[#r + 1] = next(held) and { name = name, services = services, labels = held,
-                                    text = lib.describe_held(s, name, held, services),
-                                    command = swarm.label_command(not n.shared_host and n.host or shown_id, held) }
+      local is_awaited = services[1] or not seen(s, "services") -- otherwise, a person can have set and removed the label
+      r[#r + 1] = is_awaited and next(held) and { name = name, services = services, labels = held,
+        text = lib.describe_held(s, name, held, services),
+        command = swarm.label_command(not n.shared_host and n.host or shown_id, held) } or nil
       for service, old_id in pairs((select(2, lib.list_bound(s, name, place.node_id)))) do
         r[#r + 1] = { name = name, services = list{ service }, text = lib.describe_blocked(s, name, service),
                       command = placement.rebind_command(service, s.services[service], old_id, shown_id) }

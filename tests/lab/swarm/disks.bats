@@ -162,3 +162,18 @@ mount_as_printed() { "$lab" ssh "$1" "$(said repair | tr -s ' \n' ' ' | grep -oP
 	exits run 4
 	names run /opt/docker
 }
+
+@test "after a new swarm on the mount point, the advice leads to the old swarm on the disk" {
+	lab_up 2 --workers 1 --ssh
+	"$lab" service web 2
+	boot_without_disk node1
+	add_to_fstab nofail node1
+	docker_on node1 swarm init --advertise-addr "$(address_of node1)"
+	"$lab" ssh node1 mount "$(data_of node1)"
+	quorate_as repair repair --yes
+	exits repair 1
+	names repair 'stop Docker on node1'
+	"$lab" ssh node1 "systemctl stop docker.socket docker; test $(data_of node1) -ef $(data_of node1).disk ||
+		mount $(data_of node1); systemctl start docker"
+	until_ 90 tasks_run web 2
+}

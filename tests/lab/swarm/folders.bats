@@ -122,4 +122,6 @@ replace_worker() {
 	exits run 11
 	names run db=1
 	step_ended 'reset[node2].services' ok
+	docker_on node1 service rm db
+	diagnoses '!swarm.data_missing'
 }

@@ -80,7 +80,7 @@ settings_of() {
 	diagnoses swarm.replaced '!swarm.other_swarm'
 	docker_on node1 swarm leave --force
 	type_in 'quorate diagnose'
-	names "$screen" "file=$kept"
+	names "$screen" "file=backups/${kept##*/}"
 	quorate_as wrong run swarm/restore --input "file=$desk/backups/night.tgz" --yes
 	exits wrong 11
 
