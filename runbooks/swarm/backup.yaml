@@ -95,9 +95,7 @@ preconditions:
       (${{ suggest('diagnose') }}).
     fix: ${{ swarm.other_backup_node(state.swarm) }}
   - id: not-the-leader
-    check: >-
-      not swarm.is_leader(state.swarm, inputs.node) or state.swarm.quorum.voters == 1
-      or swarm.must_stop_leader(state.swarm)
+    check: not swarm.is_leader(state.swarm, inputs.node) or state.swarm.quorum.voters == 1
     message: >-
       ${{ inputs.node }} is the leader, and stopping it would interrupt the swarm for a short time.
       A backup needs another manager that the quorum can spare.

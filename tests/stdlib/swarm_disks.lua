@@ -163,13 +163,14 @@ test("each writable mount of a local disk is data", function()
   end
 end)
 
-local past, future = 1000, 1 << 60
+local past, future = 1000, (os.time() + 3600) * 1000
 
 -- Why the machine lacks the folder T/db, or nil. `case`: { state, alive_at, is_from_image, has_shell }
 local function lack(setup, case)
   local ctx = machine(setup, { ["/networks/docker_gwbridge?scope=local"] = not case.is_from_image and
                                  engines.ok{ Created = "1970-01-01T00:00:00Z" } or nil })
-  local e = { local_state = case.state or "inactive", swarm_dir = case.has_shell == false and "unknown" or "empty" }
+  local e = { local_state = case.state or "inactive", swarm_dir = case.has_shell == false and "unknown" or "empty",
+              root_dir = T .. "/data" }
   return local_data.find_lacks(ctx, "node2", e, mounts_of(bind(T .. "/db")), {}, { alive_at = case.alive_at or past })[T .. "/db"]
 end
 
@@ -183,7 +184,8 @@ test("a folder has the data if it has a file before the join, or if the old node
   same("empty", lack("mkdir -p db/lost+found", {}))
   same("empty", lack("mkdir -p db/data/1 db/lost+found && touch db/lost+found/7", {}))
   same("new", lack("mkdir db && touch db/x", { state = "active" }))
-  same(nil, lack("mkdir db", { alive_at = future }))
+  same(nil, lack("mkdir db && touch -d tomorrow data/swarm", { alive_at = future }))
+  same("empty", lack("mkdir db", { alive_at = future }), "a spare machine with its own docker_gwbridge")
   same(nil, lack("mkdir db && touch db/x", { state = "active", alive_at = future }))
   same("empty", lack("mkdir db", { alive_at = future, is_from_image = true }))
 end)

@@ -120,9 +120,11 @@ test("a backup stops the manager without data, and then the one with the fewest 
   s.services.web.spread.id2 = 9
   same("node2", swarm.best_backup_node(s))
   s.services.web.movable_volumes = { can_move = true }
-  same("node1", swarm.best_backup_node(s), "the leader, because the services of both others would move")
-  s.services.web.spread.id1 = 1
-  same(false, swarm.must_stop_leader(s))
+  same("node2", swarm.best_backup_node(s), "never the leader")
+  s.nodes = { id2 = { availability = "drain" } }
+  same("node2", swarm.best_backup_node(s))
+  s.engines.node2.standalone = { containers = list{ { networks = { edge = {} } } } }
+  same("node3", swarm.best_backup_node(s), "the container of a drained node could not start again")
 end)
 
 test("the loss of the quorum says that services continue only if a task runs", function()

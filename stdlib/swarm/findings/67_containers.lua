@@ -6,15 +6,15 @@ local m = {}
 local function list_failed(s, test)
   local r = list{}
   for node, e in pairs(s.engines) do
-    for _, container in ipairs(filter(seen(e, "failed_containers") or list{}, test)) do
+    for _, container in ipairs(seen(e, "failed_containers") or list{}) do
       r[#r + 1] = copy(container)
-      r[#r].node = node
+      r[#r].node, r[#r].obstacle = node, container.network and library "swarm/running".describe_inactive(s, node)
     end
   end
-  return r
+  return filter(r, test)
 end
 
-local function can_start(container) return container.network ~= nil and container.rival == nil end
+local function can_start(container) return container.network ~= nil and container.rival == nil and not container.obstacle end
 
 m.startable_containers = func {
   summary = "startable_containers(swarm) → the containers that have missed their overlay network, as {name, on, container}",
@@ -38,7 +38,9 @@ m.describe_lost_containers = func {
     local r = list{}
     for node, own in pairs(before) do
       local e = s.engines[node] or {}
-      if e.answers then r = concat(r, library "swarm/running".list_lost(node, own, e)) end
+      local lost = e.answers and library "swarm/running".list_lost(node, own, e) or list{}
+      local obstacle = lost[1] and library "swarm/running".describe_inactive(s, node)
+      r = concat(r, lost, list{ obstacle and obstacle .. ". So first make this node active." })
     end
     return table.concat(r, "\n")
   end,
@@ -81,6 +83,11 @@ m.container_failed = finding {
       r[#r].is_lasting = true
       r[#r].advice = c.rival .. " runs with one of the volumes of " .. c.name .. ". If both may write there, run on " .. c.node ..
         ": docker start " .. c.name .. ". If " .. c.name .. " was replaced, run there: docker update --restart no " .. c.name
+    end
+    local blocked = list_failed(s, "obstacle")
+    if blocked[1] then
+      r[#r + 1] = describe(blocked, "did not start with the engine")
+      r[#r].is_lasting, r[#r].advice = true, blocked[1].obstacle .. ". Make it active, and run quorate repair again"
     end
     if #others > 0 then
       r[#r + 1] = describe(others, "failed")

@@ -16,15 +16,6 @@ local function survey_tasks(s)
   return r
 end
 
-functions.must_stop_leader = func {
-  summary = "must_stop_leader(swarm) → whether only a stop of the leader lets no service move away from its data",
-  call = function(s)
-    local costs = survey_tasks(s)
-    local safe = filter(keys(s.managers), function(id) return not (costs[id] or {}).can_lose_data end)
-    return #safe == 1 and safe[1] == s.leader
-  end,
-}
-
 functions.best_backup_node = func {
   public = true,
   summary = "best_backup_node(swarm) → name of a manager that answers, if possible not the leader, without local data, and " ..
@@ -38,10 +29,11 @@ functions.best_backup_node = func {
     local best = sorted(ids, function(id)
       local name, cost = s.managers[id].name, costs[id] or { tasks = 0, with_data = 0 }
       local e = s.engines[name]
-      local may_fail = e.swarm_dir == "unknown" or library "swarm/startup".stop_refusal(name, e)
+      local may_fail = e.swarm_dir == "unknown" or library "swarm/startup".stop_refusal(name, e) or
+        library "swarm/running".uses_overlay(e) and library "swarm/running".describe_inactive(s, name)
       local containers = #(seen(e, "standalone") or { containers = {} }).containers
-      return string.format("%d %d %d %09d %09d %s", id == s.leader and not swarm.must_stop_leader(s) and 1 or 0,
-                           may_fail and 1 or 0, cost.can_lose_data and 1 or 0, cost.with_data, cost.tasks + containers, id)
+      return string.format("%d %d %d %09d %09d %s", id == s.leader and 1 or 0, may_fail and 1 or 0, cost.can_lose_data and 1 or 0,
+                           cost.with_data, cost.tasks + containers, id)
     end)[1]
     return best and s.managers[best].name or keys(s.engines)[1]
   end,

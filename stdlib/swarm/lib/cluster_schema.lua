@@ -176,6 +176,7 @@ return { type = "map", keys = {
                             description = "by folder of `saved_tasks`: the services that a reset saved from another swarm" },
     failed_containers = library "swarm/standalone".schema, standalone = library "swarm/running".schema,
     ended_containers = library "swarm/running".ended_schema,
+    container_remarks = library "swarm/running".remarks_schema,
     runs_tasks = evidence(flag("a task runs on the engine")),
     has_host_ports = evidence(flag("a running container publishes a port for other machines")),
     engine_id = evidence(text("ID of the engine, which outlasts its swarms")),

@@ -76,11 +76,15 @@ local function look(ctx, node, e, places)
   end
 end
 
--- A machine from an image has folders that are older than each node. It lacks this network, which an engine gets in its first
--- swarm, and keeps after a leave (seen on Docker Engine 20.10.24 and 28.5.2).
-local function was_in_swarm(ctx, node, at)
+-- A spare machine, or one from an image, has folders that are older than the node. An engine gets this network in its first
+-- swarm, and keeps it after a leave (seen on Docker Engine 20.10.24 and 28.5.2). People also create it in advance. So the swarm
+-- folder of an engine outside a swarm must have changed since, as in a leave.
+local function was_in_swarm(ctx, node, e, at)
   local got = ctx.docker(node):get("/networks/docker_gwbridge?scope=local", { timeout = 5 })
-  return got.ok and (swarm.parse_time(got.body.Created) or math.huge) <= at
+  if not got.ok or (swarm.parse_time(got.body.Created) or math.huge) > at then return false end
+  if e.local_state ~= "inactive" or e.swarm_dir == "unknown" then return true end
+  local changed = ctx.exec{ argv = list{ "stat", "-c", "%Y", e.root_dir .. "/swarm" }, on = node, timeout = 20, reads = true }
+  return changed.ok and (tonumber(changed.stdout) or 0) >= at // 1000
 end
 
 -- → nil if the place has the data of the old node, otherwise the reason. After the join, any task can have filled it.
@@ -98,7 +102,7 @@ end
 function lib.find_lacks(ctx, node, e, mounts, store, former)
   local places = map(mounts, function(mount, name) return locate(name, mount, store, e) end)
   look(ctx, node, e, concat(table.unpack(values(places))))
-  local is_old_machine = former.alive_at and (former.has_left or was_in_swarm(ctx, node, former.alive_at))
+  local is_old_machine = former.alive_at and (former.has_left or was_in_swarm(ctx, node, e, former.alive_at))
   local case = { has_joined = e.local_state ~= "inactive", alive_at = is_old_machine and former.alive_at or nil }
   local r = {}
   for name, own in pairs(places) do

@@ -29,6 +29,17 @@ lib.schema = { type = "map", evidence = true, description = "set if containers r
 lib.ended_schema = { type = "list", evidence = true, of = word("name"),
                      description = "standalone containers that have ended during this run, but not because of it" }
 
+lib.remarks_schema = { type = "list", evidence = true, of = word("sentence"),
+                       description = "what this run has left to a person, and what no list of containers shows" }
+
+-- Only an active node gets a new attachment, but the old ones stay (ReadyFilter in swarmkit's manager/scheduler/filter.go; seen
+-- on Docker Engine 20.10.24 and 28.5.2). `s` is state.swarm. → a sentence without the full stop, or nil
+function lib.describe_inactive(s, name)
+  local availability = ((s.nodes or {})[(s.engines[name] or {}).node_id or ""] or {}).availability
+  return contains({ "drain", "pause" }, availability or "") and "No container can join an overlay network on " .. name ..
+    " while it has the availability " .. availability or nil
+end
+
 -- ---- reading
 
 -- Each start of an engine creates the network `bridge` again.
@@ -104,6 +115,7 @@ end
 -- begins with a probe, so the last list of an engine's start has what the stop has interrupted.
 local last_lists = {} -- by node and start ID: the names of the running containers
 local ended = {} -- by node: the names of those that lib.restore has found to have ended before
+local remarks = {} -- by node
 
 local function read_engine(ctx, name, e)
   local engine = ctx.docker(name)
@@ -137,9 +149,10 @@ local function read_engine(ctx, name, e)
   end
   e.standalone = containers[1] and { start_id = start_id, node_id = e.node_id, containers = sorted(containers, "name") }
   e.ended_containers = ended[name] and keys(ended[name])
+  e.container_remarks = remarks[name] and keys(remarks[name])
 end
 
--- For the probe: sets `standalone`, `ended_containers`, `runs_tasks` and `has_host_ports` in the engines that answer.
+-- For the probe: sets `standalone`, `ended_containers`, `container_remarks`, `runs_tasks` and `has_host_ports`.
 function lib.read_all(ctx, engines)
   ctx.all(map(filter(engines, "answers"), function(e, name) return function() read_engine(ctx, name, e) end end))
 end
@@ -214,8 +227,14 @@ local function restore_networks(ctx, node, former, container, case)
     local is_attached = (container.NetworkSettings.Networks or {})[network] ~= nil
     local is_forgotten = attachments and attachments.networks[network] and
       (case.is_forced or not attachments.known[container.Id .. " " .. network])
-    local problem = (not is_attached or is_forgotten) and connect(ctx, node, former.name, network, wanted, is_attached)
-    if problem then return problem end
+    if is_attached and is_forgotten and case.obstacle then -- a disconnect would also end its published ports
+      remarks[node] = remarks[node] or {}
+      remarks[node]["Other nodes can have lost the container " .. former.name .. " on " .. node .. " in " .. network ..
+        ". If so, disconnect it, and run there: " .. connect_command(former.name, network, wanted)] = true
+    elseif not is_attached or is_forgotten then
+      local problem = connect(ctx, node, former.name, network, wanted, is_attached)
+      if problem then return problem end
+    end
   end
 end
 
@@ -266,7 +285,8 @@ function lib.restore(ctx, before, forced)
     return function()
       local now = read_start_id(ctx.docker(node))
       local case = { has_restarted = now == nil or now ~= own.start_id, attachments = attachments, containers = own.containers,
-                     is_forced = node == forced, last_list = (last_lists[node] or {})[own.start_id or ""] }
+                     is_forced = node == forced, last_list = (last_lists[node] or {})[own.start_id or ""],
+                     obstacle = lib.describe_inactive(library "swarm/last_probe".get() or { engines = {} }, node) }
       restore_all(ctx, node, own.containers, case)
     end
   end))
@@ -301,7 +321,7 @@ end
 function lib.list_lost(node, own, e)
   local present, why = seen(e, "standalone")
   if why then return list{ "quorate could not check the containers, because " .. why .. "." } end
-  local r = list{}
+  local r = copy(e.container_remarks or list{})
   for _, former in ipairs(own.containers) do
     local now = find((present or { containers = {} }).containers, function(c) return c.name == former.name end)
     local subject = "The container " .. former.name .. " on " .. node

@@ -97,6 +97,9 @@ function lib.preview_stop(ctx, node)
   r[#r + 1] = tasks[1] and "This stops tasks of " .. text.few_names(lib.service_names(tasks)) .. "."
   r[#r + 1] = lib.describe_volumes(tasks)
   r[#r + 1] = library "swarm/standalone".describe_not_returning(ctx, node)
+  local running = library "swarm/running"
+  local obstacle = running.uses_overlay(last_probe.engine(node) or {}) and running.describe_inactive(last_probe.get(), node)
+  r[#r + 1] = obstacle and obstacle .. ", so such containers STAY DOWN." or nil
   local refusal, doubt = library "swarm/startup".preview_settings(ctx, node)
   r[#r + 1] = doubt
   r[#r + 1] = "Deletes Docker's stale VXLAN interfaces, if there are any."

@@ -150,17 +150,6 @@ prepare_leak() {
 	cmp "$home/objects.json" "$home/again.json"
 }
 
-@test "the backup stops the leader if a service would leave its volume on each other manager" {
-	lab_up 3 --ssh
-	for node in node2 node3; do
-		"$lab" service "of-$node" 1 --mount "source=of-$node,target=/data" --constraint "node.hostname==$node"
-		docker_on node1 service update -qd --constraint-rm "node.hostname==$node" "of-$node"
-	done
-	completes swarm/backup --input "file=$BATS_TEST_TMPDIR/night.tgz"
-	same node1 jq -r .node "$BATS_TEST_TMPDIR/night.tgz.json"
-	same node2 containers of-node2
-}
-
 @test "repair restores the backup although a worker has rebooted without a manager" {
 	lab_up 4 --workers 1 --ssh
 	"$lab" service web 2

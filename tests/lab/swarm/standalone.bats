@@ -154,3 +154,22 @@ engine_process() { "$lab" ssh node2 pidof dockerd; }
 		--input key_file="$QUORATE_LAB/unlock-key"
 	same 'c1 c2 c3 c4 c5 c6 c7' running
 }
+
+@test "a force leaves the container of a paused survivor connected, and names it" {
+	lab_up 2 --ssh
+	docker_on node1 network create -d overlay --attachable edge
+	start front --restart always --network edge
+	docker_on node1 node update --availability pause node2
+	"$lab" kill node1
+	until_ 60 no_quorum node2
+	quorate_as run run swarm/recover-quorum --yes --attest node1 --input managers=1 --input grace=0s --input replacements=1s
+	exits run 11
+	names run 'availability pause' 'docker network connect edge front'
+	same edge docker_on node2 ps --format '{{.Networks}}'
+	"$lab" stop node2
+	"$lab" start node2
+	until_ 90 has_given_up front
+	quorate_as repair repair --yes
+	exits repair 1
+	names repair 'availability pause'
+}
