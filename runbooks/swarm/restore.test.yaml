@@ -569,6 +569,10 @@ cases:
     set: { swarm.engines.node4.local_state: pending }
     expect: { exit: 0 }
 
+  - name: a failed look at the volumes does not fail the restore
+    fail: { volumes: failed }
+    expect: { exit: 0, order: [volumes] }
+
   - name: a worker of a third swarm is remaining work
     happen:
       recover.agreed:

@@ -311,6 +311,11 @@ steps:
     uses: swarm.until_overlay_joined
     on_failure: continue
 
+  - id: volumes
+    uses: swarm.name_new_volumes
+    with: { node: "${{ inputs.node }}", root: "${{ steps.stop.outputs.root }}" }
+    on_failure: continue
+
   - id: containers
     title: Revive ${{ swarm.describe_containers(vars.containers) }}, if down or disconnected
     if: count(vars.containers) > 0

@@ -116,6 +116,10 @@ test("a backup stops the manager without data, and then the one with the fewest 
     s.engines["node" .. i] = { answers = true, control = true, node_id = "id" .. i }
   end
   same("node3", swarm.best_backup_node(s))
+  s.services.once = { may_stay_down = true, spread = { id3 = 1 } }
+  s.services.web.spread.id2 = 3
+  same("node2", swarm.best_backup_node(s))
+  s.services.once = nil
   s.services.db = { has_data = true, spread = { id3 = 1 } }
   s.services.web.spread.id2 = 9
   same("node2", swarm.best_backup_node(s))

@@ -30,8 +30,9 @@ local function describe_loss(name, found)
   return { severity = "warning", what = name .. " may have started on " .. found.nodes[1] .. " without its data",
            evidence = list{ "It ran on the node " .. found.removed_node .. ", which was removed from the swarm. Its " ..
                               volumes.name(found) .. " on " .. found.nodes[1] .. " came later" },
-           advice = "If " .. name .. " needs its data, copy volumes/" .. found.names[1] .. " from the Docker folder on the " ..
-             "disk of that machine, or from a backup. Do not start the old engine for this" }
+           advice = "If you have restored its data, do nothing. If " .. name .. " lacks its data, copy volumes/" ..
+             found.names[1] .. " from the Docker folder on the disk of that machine, or from a backup. Do not start the old " ..
+             "engine for this" }
 end
 
 findings.volume_warning = func {

@@ -3,7 +3,7 @@
 local address = library "common/address"
 local functions = {}
 
--- What the stop of each node costs, by its ID: { tasks, with_data, can_lose_data }
+-- What the stop of each node costs, by its ID: { tasks, with_data, can_lose_data, can_end_service }
 local function survey_tasks(s)
   local r = {}
   for _, service in pairs(seen(s, "services") or {}) do
@@ -11,6 +11,7 @@ local function survey_tasks(s)
       r[id] = r[id] or { tasks = 0, with_data = 0 }
       r[id].tasks, r[id].with_data = r[id].tasks + n, r[id].with_data + (service.has_data and n or 0)
       r[id].can_lose_data = r[id].can_lose_data or (service.movable_volumes or {}).can_move
+      r[id].can_end_service = r[id].can_end_service or service.may_stay_down
     end
   end
   return r
@@ -32,8 +33,9 @@ functions.best_backup_node = func {
       local may_fail = e.swarm_dir == "unknown" or library "swarm/startup".stop_refusal(name, e) or
         library "swarm/running".uses_overlay(e) and library "swarm/running".describe_inactive(s, name)
       local containers = #(seen(e, "standalone") or { containers = {} }).containers
-      return string.format("%d %d %d %09d %09d %s", id == s.leader and 1 or 0, may_fail and 1 or 0, cost.can_lose_data and 1 or 0,
-                           cost.with_data, cost.tasks + containers, id)
+      return string.format("%d %d %d %d %09d %09d %s", id == s.leader and 1 or 0, may_fail and 1 or 0,
+                           cost.can_lose_data and 1 or 0, cost.can_end_service and 1 or 0, cost.with_data,
+                           cost.tasks + containers, id)
     end)[1]
     return best and s.managers[best].name or keys(s.engines)[1]
   end,

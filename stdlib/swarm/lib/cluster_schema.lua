@@ -59,6 +59,7 @@ local one_swarm = {
     volumes = evidence{ type = "list", of = text("name"),
                         description = "its local volumes and folders; only set if a join can start a task" },
     awaits_node = evidence(flag("it has data, and runs with too few tasks, is global, or is scaled to 0")),
+    may_stay_down = evidence(flag("its restart condition can leave a task down that a stop has ended")),
     has_data = evidence(flag("it writes to a local volume or to a folder of its machine")),
     overlay = flag("the tasks use a network of the swarm, or the routing mesh"),
     unsuitable_nodes = moving(number("number of ready, active nodes that cannot take a task; only set if a node has several " ..

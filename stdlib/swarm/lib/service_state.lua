@@ -66,6 +66,7 @@ local function describe(view, service)
               force_update = template.ForceUpdate or 0, update = service.UpdateStatus and service.UpdateStatus.State or nil }
   local condition = found.completed > 0 and r.mode ~= "job" and (template.RestartPolicy or {}).Condition
   r.may_be_server = condition == "on-failure" or condition == "none" and r.running > 0 or nil
+  r.may_stay_down = r.mode ~= "job" and contains({ "none", "on-failure" }, (template.RestartPolicy or {}).Condition or "") or nil
   r.restart_paused = is_restart_paused(service) or nil
   if r.mode == "job" then -- expressions such as `running >= desired` must stay true for a job that has completed
     r.completions, r.desired, r.running, r.spread = r.desired, 0, 0, {}

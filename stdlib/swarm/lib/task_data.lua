@@ -16,13 +16,13 @@ local function list_tasks(ctx, node)
   return map(filter(got.body, function(c) return (c.Labels or {})[service_label] ~= nil end), function(c)
     local service = c.Labels[service_label]
     local volumes = map(filter(c.Mounts or list{}, is_anonymous), function(m) return m.Destination .. " of " .. service end)
-    local is_named = any(c.Mounts or {}, function(m) return m.Driver == "local" and m.RW and not is_anonymous(m) end)
-    return { service = service, created = (c.Created or 0) * 1000, volumes = volumes, has_named_volume = is_named,
+    local named = filter(c.Mounts or list{}, function(m) return m.Driver == "local" and m.RW and not is_anonymous(m) end)
+    return { service = service, created = (c.Created or 0) * 1000, volumes = volumes, named_volumes = map(named, "Name"),
              container = c.Id, id = c.Labels["com.docker.swarm.task.id"], service_id = c.Labels["com.docker.swarm.service.id"] }
   end)
 end
 
--- The running tasks of a node, as a list of { id, container, service, service_id, created, volumes, has_named_volume }; nil if
+-- The running tasks of a node, as a list of { id, container, service, service_id, created, volumes, named_volumes }; nil if
 -- its engine does not list them. `created` is in ms. `volumes` describes the anonymous volumes.
 function lib.read(ctx, node) return last_probe.engine(node) and list_tasks(ctx, node) end
 
@@ -97,7 +97,9 @@ function lib.preview_stop(ctx, node)
   r[#r + 1] = tasks[1] and "This stops tasks of " .. text.few_names(lib.service_names(tasks)) .. "."
   r[#r + 1] = lib.describe_volumes(tasks)
   r[#r + 1] = library "swarm/standalone".describe_not_returning(ctx, node)
-  local running = library "swarm/running"
+  local services, running = seen(last_probe.get() or {}, "services") or {}, library "swarm/running"
+  local ending = filter(lib.service_names(tasks), function(name) return (services[name] or {}).may_stay_down end)
+  r[#r + 1] = ending[1] and text.few_names(ending) .. " can STAY DOWN, because of the restart condition."
   local obstacle = running.uses_overlay(last_probe.engine(node) or {}) and running.describe_inactive(last_probe.get(), node)
   r[#r + 1] = obstacle and obstacle .. ", so such containers STAY DOWN." or nil
   local refusal, doubt = library "swarm/startup".preview_settings(ctx, node)
@@ -130,7 +132,7 @@ end
 function lib.describe_unbound(ctx, nodes)
   local places = {}
   for i, tasks in ipairs(ctx.all(map(nodes, function(name) return function() return lib.read(ctx, name) or list{} end end))) do
-    for _, task in ipairs(filter(tasks, "has_named_volume")) do places[task.service .. " on " .. nodes[i]] = true end
+    for _, task in ipairs(tasks) do places[task.service .. " on " .. nodes[i]] = task.named_volumes[1] end
   end
   if next(places) == nil then return nil end
   return "These tasks have local volumes: " .. text.few_names(keys(places)) .. ". Without a constraint, such tasks can " ..

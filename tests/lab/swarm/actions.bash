@@ -37,7 +37,8 @@ to_run() {
 left_to_runbooks() {
 	printf '%s\n' {ucp,dtr}.copy_volumes etcd.read_log_end \
 		swarm.{add_labels,check_unlock_key,forget_place,forward_addresses,remove_leftovers,repair_engine,restart_engine} \
-		swarm.{dissolve,start_container} 'swarm.unpack with '{lose_tasks,may_be_older} \
+		swarm.{dissolve,name_new_volumes,restore_containers,start_container} 'swarm.archive with origin' \
+		'swarm.unpack with '{lose_tasks,may_be_older,replaces} \
 		'swarm.force_new_cluster with '{keep_last_changes,key_file} 'swarm.leave with '{copy,lose_tasks,rejoin} \
 		'swarm.remove_node with place' 'swarm.demote with rejoin' \
 		'swarm.start_engine with old_address' 'swarm.unpack with '{data_path_addr,made,old_address} \

@@ -153,13 +153,20 @@ prepare_leak() {
 @test "repair restores the backup although a worker has rebooted without a manager" {
 	lab_up 4 --workers 1 --ssh
 	"$lab" service web 2
+	for name in lost restored; do
+		"$lab" service $name 1 --constraint node.hostname==node3 --mount source=$name,target=/data
+	done
 	mkdir "$QUORATE_LAB/backups"
 	echo 'backups: { folder: backups }' >>"$QUORATE_LAB/site.yaml"
-	completes swarm/backup --input "file=$QUORATE_LAB/backups/night.tgz"
+	completes swarm/backup --input "file=$QUORATE_LAB/backups/night.tgz" --input node=node3
 	"$lab" kill node1 node2 node3 node4
 	replace node1 node2 node3
 	"$lab" start node4
+	docker_on node3 volume create restored
+	sleep 1
 	quorate_as repair repair --approve swarm/restore
 	exits repair 0
+	names repair 'new volume lost'
+	names_not repair 'new volume restored'
 	until_ 60 tasks_run web 2
 }
