@@ -245,7 +245,7 @@ DEPS := gcc libc6-dev binutils pkgconf|pkg-config liblua5.4-dev libyaml-dev libs
 DEPS_ETCD := etcd-server etcd-client
 DEPS_TEST := ca-certificates openssl openssh-client libcmocka-dev bats jq valgrind libc6-dbg \
 	shellcheck lua-check clang libclang-rt-dev clang-tidy lua5.4 git gpg gpg-agent sudo acl attr sqlite3 busybox|busybox-static \
-	python3-jsonschema python3-yaml
+	python3-jsonschema python3-yaml lua-dkjson flake8 mypy
 
 DEPS_PORTABLE := libacl1-dev libbz2-dev liblz4-dev liblzma-dev libxml2-dev libzstd-dev nettle-dev
 DEPS_INSTALL_TEST := mmdebstrap lintian man-db bash-completion zsh fish pre-commit strace dnsmasq-base musl-tools tcl qemu-user

@@ -25,6 +25,7 @@ struct frame {
     char *key;
     struct mark key_mark;
     struct anchor *anchor;
+    const char *own_tag; /* see find_own_tag */
     bool merges;         /* the current key is <<, so its value is merged into the container */
     const struct val *merged; /* the value of <<, or NULL */
     size_t merged_at;    /* the number of keys before << */
@@ -47,6 +48,7 @@ struct reader {
     struct frame *stack;
     size_t depth;        /* frames in use */
     const struct val *root;
+    struct val *documents; /* only with is_stream */
     size_t nodes;
     size_t text;         /* the bytes of all keys and scalars so far, after all aliases are expanded */
     bool expanded;       /* the document contains an alias */
@@ -159,11 +161,28 @@ static void find_lines(struct reader *r) {
     r->nlines = n;
 }
 
+/* Returns a copy of a tag such as !reset, if the caller accepts these. Otherwise NULL. */
+static const char *find_own_tag(struct reader *r, const yaml_char_t *tag) {
+    if (!r->limits->is_stream || !tag || tag[0] != '!' || !tag[1])
+        return NULL;
+    return arena_strdup(r->arena, (const char *)tag);
+}
+
+static const struct val *with_own_tag(struct reader *r, const char *tag, const struct val *v) {
+    if (!tag)
+        return v;
+    struct val *map = val_map_new(r->arena);
+    val_map_set(r->arena, map, tag, v);
+    return map;
+}
+
 static const struct val *scalar(struct reader *r, const yaml_event_t *e, struct mark at) {
-    const struct yaml_text t = {.s = (const char *)e->data.scalar.value, .len = e->data.scalar.length, .tag = (const char *)e->data.scalar.tag,
+    const char *own_tag = find_own_tag(r, e->data.scalar.tag);
+    const struct yaml_text t = {.s = (const char *)e->data.scalar.value, .len = e->data.scalar.length,
+                                .tag = own_tag ? NULL : (const char *)e->data.scalar.tag,
                                 .plain = e->data.scalar.style == YAML_PLAIN_SCALAR_STYLE, .mark = at,
                                 .is_data = r->limits->is_data};
-    return yaml_scalar(r->arena, &t, r->err);
+    return with_own_tag(r, own_tag, yaml_scalar(r->arena, &t, r->err));
 }
 
 /* ---- the tree ---- */
@@ -231,6 +250,8 @@ static struct val *with_merged(struct arena *a, const struct frame *f) {
 static void place(struct reader *r, const struct val *v, size_t nodes, size_t depth) {
     if (!r->depth) {
         r->root = v;
+        if (r->documents && !val_is_null(v))
+            val_list_add(r->arena, r->documents, v);
         return;
     }
     struct frame *f = &r->stack[r->depth - 1];
@@ -319,7 +340,11 @@ static void on_alias(struct reader *r, const yaml_event_t *e, struct mark at) {
     }
 }
 
-static void on_open(struct reader *r, struct val *container, const yaml_char_t *anchor, struct mark at) {
+static void on_open(struct reader *r, struct val *container, const yaml_char_t *anchor, const yaml_char_t *tag, struct mark at) {
+    const char *own_tag = find_own_tag(r, tag);
+    const char *core_tag = container->kind == VAL_LIST ? "tag:yaml.org,2002:seq" : "tag:yaml.org,2002:map";
+    if (!own_tag)
+        yaml_check_tag((const char *)tag, core_tag, at, r->err);
     if (wants_key(r)) {
         not_a_key(r, at);
         return;
@@ -327,16 +352,18 @@ static void on_open(struct reader *r, struct val *container, const yaml_char_t *
     if (!count(r, 1, 1, at))
         return;
     container->mark = at;
-    r->stack[r->depth++] = (struct frame){.container = container, .anchor = anchor_new(r, anchor), .nodes = 1, .depth = 1};
+    r->stack[r->depth++] =
+        (struct frame){.container = container, .anchor = anchor_new(r, anchor), .own_tag = own_tag, .nodes = 1, .depth = 1};
 }
 
 static void on_close(struct reader *r) {
     struct frame f = r->stack[--r->depth];
     if (f.merged)
         f.container = with_merged(r->arena, &f);
+    const struct val *v = with_own_tag(r, f.own_tag, f.container);
     if (f.anchor)
-        *f.anchor = (struct anchor){.val = f.container, .nodes = f.nodes, .depth = f.depth, .text = r->text - f.anchor->text};
-    place(r, f.container, f.nodes, f.depth);
+        *f.anchor = (struct anchor){.val = v, .nodes = f.nodes, .depth = f.depth, .text = r->text - f.anchor->text};
+    place(r, v, f.nodes, f.depth);
 }
 
 /* ---- syntax errors, with hints for the usual mistakes ---- */
@@ -416,7 +443,7 @@ static void event(struct reader *r, const yaml_event_t *e, size_t *documents) {
     const struct mark at = mark_of(r, e->start_mark, e->end_mark);
     switch (e->type) {
     case YAML_DOCUMENT_START_EVENT:
-        if (++*documents == 2) {
+        if (++*documents == 2 && !r->limits->is_stream) {
             struct diag *d = fail(r, at, "second-document", "a second document begins here");
             diag_hint(r->err, d, "a file can have only one document");
         }
@@ -428,12 +455,10 @@ static void event(struct reader *r, const yaml_event_t *e, size_t *documents) {
         on_alias(r, e, at);
         break;
     case YAML_SEQUENCE_START_EVENT:
-        yaml_check_tag((const char *)e->data.sequence_start.tag, "tag:yaml.org,2002:seq", at, r->err);
-        on_open(r, val_list_new(r->arena), e->data.sequence_start.anchor, at);
+        on_open(r, val_list_new(r->arena), e->data.sequence_start.anchor, e->data.sequence_start.tag, at);
         break;
     case YAML_MAPPING_START_EVENT:
-        yaml_check_tag((const char *)e->data.mapping_start.tag, "tag:yaml.org,2002:map", at, r->err);
-        on_open(r, val_map_new(r->arena), e->data.mapping_start.anchor, at);
+        on_open(r, val_map_new(r->arena), e->data.mapping_start.anchor, e->data.mapping_start.tag, at);
         break;
     case YAML_SEQUENCE_END_EVENT:
     case YAML_MAPPING_END_EVENT:
@@ -476,7 +501,11 @@ bool yaml_parse(struct arena *a, const struct source *src, const struct yaml_lim
         return false;
     find_lines(&r);
     r.stack = arena_array(a, struct frame, r.limits->max_depth + 1);
+    if (r.limits->is_stream)
+        r.documents = val_list_new(a);
     parse(&r);
+    if (r.documents)
+        r.root = r.documents;
     if (err->nerrors == errors && val_is_null(r.root))
         err_add(err, mark_whole(src), "empty-file", "the file has no content");
     if (err->nerrors != errors)

@@ -21,6 +21,8 @@ struct yaml_limits {
     size_t max_depth; /* default 64 */
     size_t max_nodes; /* counted after aliases are expanded. Default: 1,000,000 */
     bool is_data;     /* a program has written the text. An integer that does not fit into 64 bits is accepted, as in JSON */
+    bool is_stream;   /* the result is a list of the documents that have content. A value with the tag !NAME
+                       * becomes the map {"!NAME": value} */
 };
 extern const struct yaml_limits yaml_default_limits;
 

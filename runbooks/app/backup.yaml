@@ -2,7 +2,7 @@ title: Back up an application
 description: |
   Copies all mounts while the application works. Then it pauses the containers that can write, and
   copies the changes. Clients wait, and keep their connections. One snapshot of restic has the data,
-  the images, the definitions and the secrets.
+  the images, the definitions and the secrets. A doubtful state is saved, too, but the run fails.
 routine: true
 lock: app-backup
 inputs:
@@ -12,7 +12,7 @@ inputs:
     description: Accept that data or services of the last backup were replaced or removed
 state:
   app_room:
-    for_each: ${{ list{ cluster.leader } }}
+    for_each: ${{ list{ app.choose_source(cluster) } }}
     on: ${{ item }}
     become: true
     env: ${{ app.variables(site.name, cluster.name, cluster.with) }}
@@ -23,23 +23,23 @@ vars:
   node: ${{ app.choose_member(cluster) }}
   backups: ${{ app.known_backups(cluster, vars.node) }}
   job: ${{ app.job(site.nodes, cluster.name, cluster.with, vars.node, "backup") }}
-  copy: ${{ app.plan_copy(cluster, vars.backups, state.app_room[vars.node]) }}
+  copy: ${{ app.plan_copy(cluster, vars.backups, state.app_room[vars.node], vars.node) }}
+  doubt: ${{ app.facts(cluster, vars.node).doubt }}
+  change: ${{ not (inputs.accept_new or vars.doubt) and vars.copy.change or nil }}
+  working: ${{ app.facts(cluster, vars.node).working or list{} }}
 preconditions:
   - id: runs
-    check: cluster.leader ~= nil and not app.is_replaced(cluster, vars.node)
+    check: app.choose_source(cluster) ~= nil
     message: >-
-      ${{ cluster.leading[1] and "The application runs twice, or with replaced data"
-      or "quorate sees no running container of the application" }}. Run diagnose.
+      ${{ (cluster.leading[1] or app.is_replaced(cluster, vars.node))
+      and "The application runs twice, or with replaced data"
+      or "quorate sees no running container of the application, and no data" }}. Run diagnose.
   - id: complete
     check: app.facts(cluster, vars.node).refusal == nil
     message: ${{ app.facts(cluster, vars.node).refusal }}
   - id: repository
-    check: cluster.leader == nil or vars.backups.problem == nil
+    check: app.choose_source(cluster) == nil or vars.backups.problem == nil
     message: ${{ vars.backups.problem }}
-  - id: same-data                          # an empty database must not become the newest backup
-    check: inputs.accept_new or vars.copy.change == nil
-    message: ${{ vars.copy.change }} If this is right, add --input accept_new=true.
-    fix: { advice: If the data is lost, runbook: app/restore }
 steps:
   - id: backup
     on: ${{ vars.node }}
@@ -60,6 +60,7 @@ steps:
           member: ${{ app.facts(cluster, vars.node) }}
           follows: ${{ (vars.backups.restores or {}).origin }}
           accept_new: ${{ inputs.accept_new }}
+          doubt: ${{ vars.doubt or vars.change }}
     steps:
       - id: copy
         title: Copy the data, and pause for the last changes (up to ${{ cluster.with.max_pause }})
@@ -71,3 +72,16 @@ steps:
         title: End the pause, and delete the temporary files
         script: scripts/tidy.sh
         <<: *harmless
+postconditions:
+  - id: whole
+    check: vars.doubt == nil
+    message: The snapshot is doubtful, and no backup. ${{ vars.doubt }}
+  - id: same-data                          # an empty database must not become the newest backup
+    check: vars.change == nil
+    message: >-
+      The snapshot is doubtful, and no backup. ${{ vars.change }} If it is a cache, add it to
+      `exclude`. If the change is right, add --input accept_new=true.
+    fix: { advice: If the data is lost, runbook: app/restore }
+  - id: works
+    check: app.describe_new_failures(cluster, vars.node, vars.working) == nil
+    message: ${{ app.describe_new_failures(cluster, vars.node, vars.working) }}

@@ -18,8 +18,8 @@ cases:
       exit: 0
       order: [restore.test.try, restore.switch.data.stage, restore.switch.data.stop, restore.switch.data.exchange, restore.switch.start]
   - name: an early failure stops nothing
-    fail_each: [restore.test.claim, restore.test.fetch, restore.test.try, restore.test.tidy, restore.prepare, restore.discard,
-      restore.spare]
+    fail_each: [restore.test.claim, restore.test.fetch, restore.test.try, restore.test.tidy,
+      restore.test.refetch, restore.prepare, restore.discard, restore.spare]
     expect: { exit: 1, never: [restore.switch.data.stop] }
   - name: a later failure brings the former application back
     fail_each: [restore.switch.data.stage, restore.switch.data.stop, restore.switch.data.exchange, restore.switch.start]
@@ -60,3 +60,16 @@ cases:
   - name: missing containers need no restore
     set: { app.members.node1.role: down, app.members.node1.value.lacks_only_containers: true }
     expect: { verdict: refused, check: data-is-lost }
+  - name: the backup is of a project with another name
+    set: { app_restored.node1.value.contents.name: store }
+    expect: { verdict: refused, check: same-name, message: "project: store" }
+  - name: a person decides if the folder has moved
+    set:
+      app_restored.node1.value.contents.folder: /opt/shop
+      app.members.node1.value.layout: { project: /srv/shop }
+    expect: { exit: 0, order: [restore.doubt, restore.switch.data.stop] }
+  - name: the same folder needs no decision
+    set:
+      app_restored.node1.value.contents.folder: /opt/shop
+      app.members.node1.value.layout: { project: /opt/shop }
+    expect: { exit: 0, never: [restore.doubt] }

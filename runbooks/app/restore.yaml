@@ -27,6 +27,7 @@ vars:
   job: ${{ app.job(site.nodes, cluster.name, cluster.with, inputs.node, "restore") }}
   # The machine of the backup, if it can still run the application, and is no member.
   former: ${{ app.find_former_machine(site, cluster, inputs.node, vars.backup) }}
+  move: ${{ app.describe_move(vars.backup, app.facts(cluster, inputs.node)) }}
   spares: ${{ app.list_spares(cluster, inputs.node) }}
 preconditions:
   - id: member
@@ -40,6 +41,9 @@ preconditions:
   - id: backup
     check: not vars.answers or vars.backup.refusal == nil
     message: ${{ vars.backup.refusal }}
+  - id: same-name
+    check: app.describe_renaming(vars.backup, vars.job.project) == nil
+    message: ${{ app.describe_renaming(vars.backup, vars.job.project) }}
   - id: former-member
     check: vars.former.node == nil
     message: >-
@@ -78,6 +82,10 @@ steps:
             <<: *harmless
         steps:
           - { id: try, uses: app.try, with: { job: "${{ vars.job }}", may_fail: true } }
+          - id: refetch
+            title: Fetch the backup again, if the test has used it up
+            script: scripts/refetch.sh
+            <<: *harmless
         always:
           - { id: tidy, title: Delete the side copy, script: scripts/tidy.sh, <<: *harmless }
         outputs:
@@ -90,10 +98,10 @@ steps:
         with: { job: "${{ vars.job }}", had_data: "${{ vars.had_data }}" }
 
       - id: doubt
-        if: steps.test.outputs.problem ~= "" or steps.prepare.outputs.doubt ~= ""
+        if: steps.test.outputs.problem ~= "" or steps.prepare.outputs.doubt .. vars.move ~= ""
         manual: >-
           Go on despite this? ${{ app.describe_doubt(steps.test.outputs.problem,
-          steps.prepare.outputs.doubt, vars.backup) }}
+          vars.move .. steps.prepare.outputs.doubt, vars.backup) }}
         effect: {}
 
       - id: discard
@@ -122,7 +130,7 @@ steps:
                 <<: *harmless
               - { id: stop, uses: app.stop, with: &job { job: "${{ vars.job }}" } }
               - id: exchange
-                title: Exchange the data, and keep the former data
+                title: Exchange and compare the data, and keep the former data
                 script: scripts/exchange.sh
                 <<: *harmless
             outputs: { copies: "${{ steps.exchange.outputs.stdout }}" }

@@ -67,6 +67,12 @@ faults:
     remedy: >-
       If the data was only moved, put it back. If it is lost, restore the backup. To go on without
       it, run app/backup with --input accept_new=true.
+  - if: value.runs and value.has_sound_data
+    message: a service does not work, and a restore would not help
+    causes: It is paused, has no container, or has already failed at the time of the last backup.
+    remedy: >-
+      Remove the cause that its log names, or deploy the application again. If you have removed the
+      service for good, run app/backup with --input accept_new=true.
   - if: value.runs and value.failing
     message: a service does not work
     repair: app/restore
@@ -99,6 +105,10 @@ risks:
     if: app.facts(cluster, item).refusal
     before: []
     message: app/backup would refuse. ${{ value }}
+  - id: backup-doubtful
+    if: app.facts(cluster, item).doubt
+    before: []
+    message: app/backup would fail, and save only a doubtful snapshot. ${{ value }}
   - id: repository
     if: cluster.state.backups[item].value.problem
     before: []

@@ -13,3 +13,6 @@ cases:
   - name: the repository is empty
     set: { app_tested.value.list: [] }
     expect: { verdict: refused, check: backup, message: test-app }
+  - name: a test with an image of the machine has not passed
+    set: { app_tested.value.contents.lacking_images: the image shop of web }
+    expect: { exit: 11, message: the image shop of web }

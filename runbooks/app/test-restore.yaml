@@ -49,3 +49,9 @@ steps:
         <<: *harmless
     always:
       - { id: tidy, title: Delete the side copy, script: scripts/tidy.sh, <<: *harmless }
+postconditions:
+  - id: own-images
+    check: state.app_tested.ok and vars.backup.lacking_images == nil
+    message: >-
+      The test has not passed, because the backup lacks ${{ vars.backup.lacking_images }}. An empty
+      machine would need it. Delete this image, pull or build it again, and run docker compose up.

@@ -20,7 +20,10 @@ end
 
 -- The services that must run, and the jobs.
 local function list_expected(project, rows, containers)
-  local expected, jobs = lib.column(rows, "runs"), list{}
+  local removed, jobs = lib.column(rows, "removed"), list{}
+  local expected = filter(lib.column(rows, "runs"), function(service)
+    return not contains(removed, service) or any(containers, function(container) return container.service == service end)
+  end)
   for _, row in ipairs(rows.service or {}) do
     local mode = json.decode(row[2])
     local is_lasting = (mode.Global or mode.Replicated and mode.Replicated.Replicas > 0) and row[3] ~= "none"
@@ -38,8 +41,14 @@ local function list_expected(project, rows, containers)
   return filter(sorted(unique(expected)), function(service) return not contains(jobs, service) end)
 end
 
+local function describe_failure(rows, container)
+  if not container then return "has no container" end
+  local is_left = container.State.Status == "paused" and contains(lib.column(rows, "overdue"), container.Id)
+  return is_left and "is paused, because a backup of quorate has not ended its pause" or lib.describe_failure(container)
+end
+
 local function add_failures(member, rows, containers)
-  local failing, startable, logs = list{}, list{}, list{}
+  local failing, startable, logs, needs_restore = list{}, list{}, list{}, false
   for _, service in ipairs(member.expected) do
     local own = filter(containers, function(container) return container.service == service end)
     local current = filter(own, lib.is_current)
@@ -48,7 +57,9 @@ local function add_failures(member, rows, containers)
     end)
     if failed or not own[1] then
       failing[#failing + 1] = service
-      table.insert(member.evidence, service .. " " .. (failed and lib.describe_failure(failed) or "has no container"))
+      table.insert(member.evidence, service .. " " .. describe_failure(rows, failed))
+      local was_broken = contains(lib.column(rows, "broken"), service)
+      needs_restore = needs_restore or failed and failed.State.Status ~= "paused" and not was_broken
     end
     if failed then logs[#logs + 1] = service .. " " .. failed.Id end
     if failed and current[1] and contains({ "exited", "created", "paused" }, failed.State.Status) then
@@ -57,20 +68,29 @@ local function add_failures(member, rows, containers)
     end
   end
   for _, task in ipairs(rows.task or {}) do member.evidence[#member.evidence + 1] = task[2] ~= "" and task[2] or nil end
+  member.working = filter(member.expected, function(service) return not contains(failing, service) end)
+  member.has_sound_data = failing[1] and not needs_restore or nil
   member.failing, member.startable, member.logs = lib.some(failing), lib.some(startable), logs[1] and lib.write_rows(logs)
 end
 
--- Data is the same if any mount has its folder. So a service can get another name.
-local function compare_data(member, rows, found)
+-- Data is the same if any mount has its folder. So a service can get another name. The volume of a service without a container
+-- stays in the backup.
+local function compare_data(member, rows, found, containers)
   local replaced, unused, intact = list{}, list{}, 0
-  local identities = concat(map(found.written, "identity"), values(map(found.mounts, "identity")))
+  local identities = filter(concat(map(found.written, "identity"), values(map(found.mounts, "identity"))), function(identity)
+    return not found.idle[identity]
+  end)
   for _, row in ipairs(rows.data or {}) do
     local key, identity, path, name = table.unpack(row)
     local mount, is_there = found.mounts[key], found.files[path].identity == identity
     local is_unread = found.files[path].kind == "unreadable"
     if is_there or is_unread then intact = intact + 1 end
-    if not is_unread and not contains(identities, identity) and not (mount and mount.is_excluded) then
-      table.insert((mount or not is_there) and replaced or unused, name)
+    local service = string.match(key, "^[^:]*")
+    local is_idle = not any(containers, function(container) return container.service == service end)
+    local is_removed = is_idle and contains(lib.column(rows, "removed"), service)
+    local is_saved = contains(identities, identity) or is_idle and found.idle[identity]
+    if not is_unread and not is_saved and not (mount and mount.is_excluded) then
+      table.insert((mount or not is_there and not is_removed) and replaced or unused, name)
       if mount and is_there then table.insert(member.evidence, "the former data of " .. name .. " is still in " .. path) end
     end
   end
@@ -79,20 +99,27 @@ local function compare_data(member, rows, found)
   member.lacks_only_containers = intact > 0 and not (member.has_containers or member.replaced or member.is_restoring)
 end
 
-local function find_refusal(member, rows, settings, is_stack, services)
+local function find_refusal(member, rows, is_stack)
   local _, is_manager, node_id = lib.first(rows, "engine")
   if member.is_restoring then return "A restore has not finished. Run diagnose." end
-  if member.unmounted then return "The disk " .. member.unmounted[1] .. " is not mounted. Run diagnose." end
   if is_stack and is_manager ~= "true" then return "Only a manager can read the stack. Make this machine a manager." end
   if any(rows.task or {}, function(task) return task[1] ~= "" and task[1] ~= node_id end) then
     return "The stack has tasks on other machines, whose data the backup would lack. Bind all its services to this machine."
   end
+end
+
+-- Why a backup would be doubtful, or nil.
+local function find_doubt(member, settings, containers, doubts)
+  if member.unmounted then return "The disk " .. member.unmounted[1] .. " is not mounted. Run diagnose." end
+  if not containers[1] then return "The application has no container, so the snapshot has only its files. Run diagnose." end
+  if doubts[1] then return table.concat(unique(doubts), " ") end
+  local services = sorted(unique(concat(member.expected, map(containers, "service"))))
   local unknown = find(keys(settings.restore_check), function(service) return not contains(services, service) end)
-  return unknown and "restore_check names " .. unknown .. ", but the services are " .. text.names(sorted(unique(services))) .. "."
+  return unknown and "restore_check names " .. unknown .. ", but the services are " .. text.names(services) .. "."
 end
 
 local function describe_reasons(reasons)
-  local phrases = values(map(reasons, function(reason, name) return name .. " (" .. reason .. ")" end))
+  local phrases = lib.list_reasons(reasons)
   return phrases[1] and text.names(phrases)
 end
 
@@ -105,7 +132,7 @@ local function describe_layout(found, containers, is_stack)
   end
   return { places = found.places, sources = found.sources, links = found.links, skipped = found.skipped, data = data,
            project = found.project, written = to_map(found.written, "path", "identity"), ids = map(containers, "Id"),
-           volumes = keys(found.volumes), empty = found.empty }
+           volumes = keys(found.volumes), empty = found.empty, exclude = found.exclude }
 end
 
 local function add_advice(member, project, is_stack, folder)
@@ -128,21 +155,23 @@ m.parse_member = func {
     local all = map(lib.column(rows, "container"), function(line) return json.decode(line) end)
     for _, container in ipairs(all) do container.service = lib.service_of(project, container) end
     local containers = sorted(filter(all, lib.is_current), "Name")
-    local is_stack = any(all, function(container) return lib.label(container, "swarm.task.id") ~= nil end)
+    local is_stack = rows.service ~= nil or any(all, function(container) return lib.label(container, "swarm.task.id") ~= nil end)
     local found = places.choose(concat(containers, list_idle_services(project, rows, containers)), rows, project, settings)
     local member = { root = found.root, runs = any(all, lib.is_up), has_containers = all[1] ~= nil, evidence = list{},
                      is_restoring = rows.restoring and true, paths = found.paths,
                      expected = list_expected(project, rows, containers), lacking = describe_reasons(found.lacking),
                      layout = describe_layout(found, containers, is_stack) }
     member.unmounted = lib.some(filter(lib.column(rows, "unmounted"), function(point)
-      return lib.is_within(found.root, point) or any(found.files, function(file) return lib.is_within(file.path, point) end) or
-        any(found.written, function(place) return lib.is_within(point, place.path) end)
+      local function is_on_it(file) return lib.needs_disk(file.path, point, lib.column(rows, "disk")) end
+      return any(found.files, is_on_it) or any(found.written, function(place) return lib.is_within(point, place.path) end)
     end))
     add_failures(member, rows, all)
-    compare_data(member, rows, found)
+    compare_data(member, rows, found, containers)
     add_advice(member, project, is_stack, lib.first(rows, "known") or "")
-    local services = concat(member.expected, map(containers, "service"))
-    member.refusal = member.runs and (find_refusal(member, rows, settings, is_stack, services) or found.refusal) or nil
+    member.has_files = member.has_containers or found.written[1] ~= nil
+    member.idle = lib.some(sorted(values(found.idle)))
+    member.refusal = member.has_files and find_refusal(member, rows, is_stack) or nil
+    member.doubt = member.has_files and find_doubt(member, settings, containers, found.doubts) or nil
     member.untested = describe_reasons(to_map(filter(containers, lib.is_up), "service", function(container)
       return lib.explain_untested(container, containers, settings.untested)
     end))

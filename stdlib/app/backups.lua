@@ -9,7 +9,7 @@ local longest_gap = 2 * 86400 -- seconds. A nightly backup may fail once
 local function read_snapshot(snapshot)
   local tags = table.concat(snapshot.tags, " ")
   return { id = snapshot.short_id, at = tonumber(string.match(tags, "at=(%d+)")) or 0, run = string.match(tags, "run=(%S+)"),
-           origin = string.match(tags, "origin=(%S+)"),
+           origin = string.match(tags, "origin=(%S+)"), is_doubtful = contains(snapshot.tags, "doubtful") or nil,
            time = string.gsub(snapshot.time, "^(.-)T([%d:]+)[.%d]*", "%1 %2 "):gsub("Z$", "UTC") .. "" }
 end
 
@@ -28,13 +28,29 @@ local function describe_outside(sizes, root, project)
 end
 
 local function read_contents(rows)
-  local format, run, node, address, root, project = lib.first(rows, "backup")
+  local format, run, node, address, root, project, name = lib.first(rows, "backup")
   if not format then return nil end
   local sizes, lacking = read_sizes(rows), lib.column(rows, "lacks")
   local notes = list{ describe_outside(sizes, root, project) }
   notes[#notes + 1] = lacking[1] and "The backup lacks " .. table.concat(lacking, "; ") .. "."
   return { format = format, run = run, node = node, address = address ~= "" and address or nil, kib = sum(sizes, "kib"),
-           folders = lib.write_rows(map(sizes, "path")), notes = notes }
+           folders = lib.write_rows(map(sizes, "path")), notes = notes, name = name, folder = project ~= "" and project or nil,
+           doubt = lib.first(rows, "doubt"), has_only_files = rows.only_files and true,
+           lacking_images = rows.no_image and text.names(lib.column(rows, "no_image")) }
+end
+
+local function describe_ambiguity(variable)
+  return variable and '\nIn credentials, the value of ' .. variable .. ' has " #", which quorate takes as a part of it. If a ' ..
+    "comment begins there, put the value in quotes." or ""
+end
+
+local function read_first(rows, kind)
+  local snapshot = json.decode(lib.first(rows, kind) or "[]")[1]
+  return snapshot and read_snapshot(snapshot)
+end
+
+local function describe_doubtful(snapshot)
+  return "The snapshot " .. snapshot.id .. " of " .. snapshot.time .. " is the newest, but doubtful"
 end
 
 m.parse_backups = func {
@@ -44,17 +60,17 @@ m.parse_backups = func {
     local problem, listed = lib.first(rows, "problem"), lib.first(rows, "snapshots")
     if not listed then
       problem = problem or rows.error and "restic cannot open the repository. A new one needs `restic init`. restic says: " ..
-        trim(lib.first(rows, "error"))
+        trim(lib.first(rows, "error")) .. describe_ambiguity(lib.first(rows, "ambiguous"))
       return { problem = problem, unchecked = problem and "the backups, because restic cannot list them" }
     end
     local all = sorted(map(json.decode(listed), read_snapshot), function(snapshot) return -snapshot.at end)
     local found = { list = take(all, 2), series = lib.first(rows, "series"), contents = read_contents(rows),
                     error = lib.first(rows, "error"), is_local = contains(own_disks, lib.first(rows, "filesystem") or ""),
                     tested_by = "app/test-restore", warnings = list{} }
-    local wanted = json.decode(lib.first(rows, "wanted") or "[]")[1] -- beside an ID, restic ignores --host and --tag
-    if wanted and wanted.hostname == found.series and contains(wanted.tags or {}, "verified") then
-      found.wanted = read_snapshot(wanted)
-    end
+    local doubtful = read_first(rows, "doubtful")
+    found.wanted = read_first(rows, "wanted")
+    found.doubtful = doubtful and doubtful.at > (all[1] or { at = 0 }).at and doubtful or nil
+    found.warnings[1] = found.doubtful and describe_doubtful(doubtful) .. ". app/backup names the cause"
     if not all[1] then
       found.missing = "Run app/backup now, and each night from cron."
       return found
@@ -63,7 +79,7 @@ m.parse_backups = func {
     found.restores = { runbook = "app/restore", age = found.newest_age, is_on_members = found.is_local, origin = all[1].origin,
                        evidence = "The backup " .. all[1].id .. " is from " .. all[1].time,
                        advice = "If the present data is right, run app/backup with --input accept_new=true." }
-    found.warnings[1] = found.is_local and
+    found.warnings[#found.warnings + 1] = found.is_local and
       "the repository is on this machine, and would be lost with it. To cover this loss, use a remote repository" or nil
     found.warnings[#found.warnings + 1] = found.newest_age > longest_gap and "the newest backup is old. Check cron" or nil
     return found
@@ -80,17 +96,24 @@ m.known_backups = func {
   call = function(cluster, name) return read_answer(seen(seen(cluster.state or {}, "backups") or {}, name)) end,
 }
 
+local function offer_doubtful(found)
+  return found.doubtful and describe_doubtful(found.doubtful) .. ". To take it, add --input backup=" .. found.doubtful.id .. "."
+end
+
 local function find_refusal(found, wanted)
   local listing = " To list all backups: restic snapshots --tag verified"
   if not found.list then return found.problem or "quorate cannot list the backups." end
-  if not found.list[1] then
-    return "The repository has no backup for the host " .. found.series .. ", which is SITE-CLUSTER." .. listing
+  if wanted and not found.wanted then return wanted .. " is no verified backup of " .. found.series .. "." .. listing end
+  if not wanted and not found.list[1] then
+    return "The repository has no backup for the host " .. found.series .. ", which is SITE-CLUSTER." ..
+      (found.doubtful and " " .. offer_doubtful(found) or listing)
   end
   local contents = found.contents
   if not contents then return "restic cannot read this backup: " .. trim(found.error or "") .. "." .. listing end
   if contents.format ~= "1" then return "This backup needs a newer version of quorate." end
-  if wanted and not found.wanted then return wanted .. " is no verified backup of " .. found.series .. "." .. listing end
-  return not wanted and contents.run ~= found.list[1].run and "A new backup has just ended. Try again." or nil
+  if not contents.has_only_files then return nil end
+  return "This snapshot has only files, because the application had no container. Restore the last backup, stop the " ..
+    "application, and copy what you need from this snapshot: restic restore " .. wanted .. " --target FOLDER"
 end
 
 m.choose_backup = func {
@@ -101,9 +124,29 @@ m.choose_backup = func {
     if refusal then return { refusal = refusal } end
     local backup, snapshot = copy(found.contents), found.wanted or found.list[1]
     backup.id, backup.time, backup.previous = snapshot.id, snapshot.time, not wanted and (found.list[2] or {}).id or nil
-    backup.newest_origin = found.list[1].origin
+    backup.newest_origin = (found.list[1] or snapshot).origin
+    if snapshot.is_doubtful then
+      table.insert(backup.notes, "It is DOUBTFUL. " .. (backup.doubt or "It is not a whole copy of one instant."))
+    else
+      backup.notes[#backup.notes + 1] = offer_doubtful(found)
+    end
     backup.title = "the backup " .. backup.id .. " of " .. backup.time .. " (" .. text.bytes(backup.kib * 1024) .. ")"
     return backup
+  end,
+}
+
+m.describe_renaming = func {
+  summary = "describe_renaming(backup, project) → why a restore under this name would not work, or nil",
+  call = function(backup, project) return lib.describe_renaming(backup.name, project, backup.id) end,
+}
+
+m.describe_move = func {
+  summary = "describe_move(backup, member) → what a person must know if the project's folder has moved since, or \"\"",
+  call = function(backup, member)
+    local present = member.has_containers and (member.layout or {}).project
+    if not present or not backup.folder or present == backup.folder then return "" end
+    return "The project is in " .. present .. " now, but the backup is of " .. backup.folder .. ". The restored containers " ..
+      "will use " .. backup.folder .. ", so run Compose only there afterwards. " .. present .. " stays as it is. "
   end,
 }
 
@@ -123,16 +166,18 @@ local function describe_change(member, backups)
 end
 
 m.plan_copy = func {
-  summary = "plan_copy(cluster, backups, reading) → { mode, notes, change } of the next backup, with scripts/measure.sh",
-  call = function(cluster, backups, answer)
-    local member, rows = lib.facts(cluster, cluster.leader), lib.read_rows(answer and answer.stdout or "")
+  summary = "plan_copy(cluster, backups, reading[, name]) → { mode, notes, change } of the next backup, with scripts/measure.sh",
+  call = function(cluster, backups, answer, name)
+    local member, rows = lib.facts(cluster, name or cluster.leader), lib.read_rows(answer and answer.stdout or "")
     if not member.root then return {} end
     local sizes, spare, staged = read_sizes(rows), lib.first(rows, "spare")
     local has_room = (tonumber(spare or 0) or 0) + (tonumber(staged or 0) or 0) >= 2 * sum(sizes, "kib") -- also for the test
-    local notes = list{ "Docker calls a paused container unhealthy until its next check, and a proxy can react to this." }
+    local notes = list{ member.runs and "Docker calls a paused container unhealthy until its next check, and a proxy can " ..
+                        "react to this." or "No container runs, so there is no pause." }
     notes[#notes + 1] = not backups.is_local and not has_room and "The pause includes the upload of the last changes, because " ..
       "no local copy fits into " .. member.root .. "." or nil
     notes[#notes + 1] = describe_outside(sizes, member.root, member.layout.project or "")
+    notes[#notes + 1] = member.idle and "It also has " .. text.names(member.idle) .. ", which no container mounts."
     notes[#notes + 1] = member.lacking and "The backup lacks " .. member.lacking .. "."
     notes[#notes + 1] = member.failing and "Now, " .. table.concat(member.evidence, ", ") .. "."
     return { mode = not backups.is_local and has_room and "staged" or "direct", notes = notes,

@@ -30,6 +30,15 @@ m.choose_member = func {
   call = solo.choose,
 }
 
+m.choose_source = func {
+  summary = "choose_source(cluster) → the member whose data a backup copies, or nil",
+  call = function(cluster)
+    local name = solo.choose(cluster)
+    local has_data = cluster.leader == name or not cluster.leading[1] and lib.facts(cluster, name).has_files
+    return has_data and not memory.is_replaced(cluster.members[name]) and name or nil
+  end,
+}
+
 m.is_replaced = func {
   summary = "is_replaced(cluster, name) → whether a restore on another machine has replaced this member",
   call = function(cluster, name) return memory.is_replaced(cluster.members[name]) end,
@@ -47,6 +56,15 @@ m.after_start = func {
     local member = after.members[name]
     member.role, member.why, member.faults = "leading", nil, nil
     return members.summarize(after)
+  end,
+}
+
+m.describe_new_failures = func {
+  summary = "describe_new_failures(cluster, name, working) → a sentence if one of these services fails now, or nil",
+  call = function(cluster, name, working)
+    local failing = filter(lib.facts(cluster, name).failing or list{}, function(service) return contains(working, service) end)
+    return failing[1] and library "common/text".names(failing) .. " worked before the backup. Now, " ..
+      table.concat(lib.facts(cluster, name).evidence, ", ") .. ". Run diagnose."
   end,
 }
 

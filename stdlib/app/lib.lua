@@ -32,11 +32,39 @@ end
 -- Whether the path is this folder, or lies below it.
 function lib.is_within(path, folder) return folder == "/" or string.sub(path .. "/", 1, #folder + 1) == folder .. "/" end
 
+-- Whether a path lies on the missing disk of this mount point, and not on one of the `mounted` disks below it.
+function lib.needs_disk(path, point, mounted)
+  return lib.is_within(path, point) and
+    not any(mounted, function(disk) return lib.is_within(disk, point) and lib.is_within(path, disk) end)
+end
+
+-- The absolute path without . and .. parts. As in Compose, links do not matter.
+function lib.join(base, path)
+  local parts = list{}
+  for part in string.gmatch(string.sub(path, 1, 1) == "/" and path or base .. "/" .. path, "[^/]+") do
+    if part == ".." then table.remove(parts) elseif part ~= "." then parts[#parts + 1] = part end
+  end
+  return "/" .. table.concat(parts, "/")
+end
+
+-- A name can have any bytes.
+function lib.printable(name) return utf8.len(name) and name or (string.gsub(name, "[\128-\255]", "?")) end
+
+function lib.list_reasons(reasons)
+  return values(map(reasons, function(reason, name) return name .. " (" .. reason .. ")" end))
+end
+
 function lib.some(items) return items[1] and items or nil end
 
 function lib.label(container, key)
   local value = (container.Config.Labels or {})["com.docker." .. key]
   return value ~= "" and value or nil
+end
+
+-- The paths in the label config_files or environment_file.
+function lib.list_files(container, key)
+  local folder, named = lib.label(container, "compose.project.working_dir"), lib.label(container, "compose.project." .. key)
+  return map(folder and named and split(named, ",") or list{}, function(path) return lib.join(folder, path) end)
 end
 
 function lib.short_name(project, name)
@@ -124,10 +152,21 @@ end
 function lib.locate(root, place) return place.volume and root .. "/volumes/" .. place.volume .. "/_data" or place.path end
 
 -- The rows by which a machine remembers the data and the services of its last backup or restore. Each restore gives the data a
--- new origin. `origins` has the machine's own, and that of the backup which it follows.
-function lib.list_known(layout, services, origins)
-  local head = list{ { "known", layout.project or "" }, concat("origins", origins) }
-  return concat(head, layout.data, map(services, function(name) return { "runs", name } end))
+-- new origin. `origins` has the machine's own, and that of the backup which it follows. `record`: that of the backup.
+function lib.list_known(layout, record, origins)
+  local function list_rows(kind, names) return map(names, function(name) return { kind, name } end) end
+  local broken = filter(record.expected, function(service) return not contains(record.services, service) end)
+  return concat(list{ { "known", layout.project or "" }, concat("origins", origins) }, layout.data,
+                list_rows("runs", record.expected), list_rows("broken", broken),
+                list_rows("compose", record.compose_files or list{}))
+end
+
+-- The containers and volumes of a backup have the project's name in their names and labels. `saved` can be nil.
+function lib.describe_renaming(saved, project, id)
+  if not saved or saved == project then return nil end
+  return "The backup is of the project " .. saved .. ", but the site names " .. project .. ". To go back to the old name, " ..
+    "stop " .. project .. " with docker compose down, set `project: " .. saved .. "`, and restore again. To keep the new " ..
+    "name, stop " .. project .. ", and copy the data into its volumes from: restic restore " .. id .. " --target FOLDER"
 end
 
 -- The answer of this member. It is empty if the member has not answered.

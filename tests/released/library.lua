@@ -11,7 +11,7 @@ function env.library(name)
   local chunk = name and loadfile(root .. "/stdlib/" .. name:gsub("/", "/lib/") .. ".lua", "t", env)
   return setmetatable({}, { __index = function(_, key)
     local is_loaded, module = pcall(chunk)
-    return is_loaded and type(module[key]) == "table" and module[key] or function(f) return f end
+    return is_loaded and type(module[key]) ~= "function" and module[key] or function(f) return f end
   end })
 end
 env.lib = env.library()

@@ -74,7 +74,25 @@ function E.filter(t, fn)
   return r
 end
 function E.find(t, fn) for k, v in pairs(t) do if test(fn, v, k) then return v, k end end end
-function E.contains(t, x) for _, v in pairs(t) do if v == x then return true end end return false end
+function E.contains(t, x)
+  if raw_type(t) == "string" then return t:find(x, 1, true) ~= nil end
+  for _, v in pairs(t) do if v == x then return true end end
+  return false
+end
+E.is_list = is_list
+function E.to_map(t, key, value)
+  local r = {}
+  for k, v in pairs(t) do if test(key, v, k) then r[test(key, v, k)] = test(value, v, k) end end
+  return r
+end
+function E.sum(t, fn) local r = 0 for k, v in pairs(t) do r = r + test(fn, v, k) end return r end
+function E.split(s, separator)
+  local r = E.list{}
+  for part in (separator and s .. separator or s):gmatch(separator and "(.-)" .. separator:gsub("%p", "%%%0") or "%S+") do
+    r[#r + 1] = part
+  end
+  return r
+end
 function E.concat(...)
   local r = E.list{}
   for _, part in ipairs{ ... } do

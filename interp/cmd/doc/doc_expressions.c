@@ -72,7 +72,10 @@ const struct doc_function doc_functions[] = {
      "a list with a map for each row. The first row names the columns. All values are texts. An empty text or a repeated name is "
      "an error",
      "csv.decode(\"id,up\\n1,true\\n\")[1].up == \"true\""},
-    {"yaml", ".decode(text)", "the value of one YAML document", "yaml.decode(\"a: [1, 2]\").a[2] == 2"},
+    {"yaml", ".decode(text) .decode_all(text)",
+     "the value of one YAML document. decode_all is for the files of other programs: it returns a list of the documents, or nil "
+     "and the reason. A value with the tag !NAME becomes { [\"!NAME\"] = value }",
+     "yaml.decode(\"a: [1, 2]\").a[2] == 2"},
     {"seconds", "(duration)", "the duration as a number. Durations are texts, so you need this function to compare them",
      "seconds(\"2d\") > seconds(\"90m\")"},
     {"json", ".encode(v[, options]) .decode(text)",

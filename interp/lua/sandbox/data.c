@@ -24,7 +24,8 @@ static int f_json_decode(lua_State *L) {
     return 1;
 }
 
-static int f_yaml_decode(lua_State *L) {
+/* Pushes the value, or else the reason. */
+static bool push_yaml(lua_State *L, bool is_stream) {
     size_t len;
     opaque_raise(L, 1);
     const char *s = luaL_checklstring(L, 1, &len);
@@ -33,17 +34,34 @@ static int f_yaml_decode(lua_State *L) {
     struct yaml_limits limits = yaml_default_limits;
     const struct val *v = NULL;
     limits.is_data = true;
+    limits.is_stream = is_stream;
     if (!yaml_parse(x->arena, source_new(x->arena, "the text", s, len), &limits, &v, x->err)) {
         const struct diag *d = x->err->first;
         while (d->severity != SEV_ERROR)
             d = d->next;
         const char *why = sandbox_of(L)->reads_secrets ? "the text is not YAML" : d->message;
         const char *place = d->mark.line ? lua_pushfstring(L, "line %d: ", (int)d->mark.line) : "";
-        return luaL_error(L, "yaml.decode: %s%s", place, why);
+        lua_pushfstring(L, "%s%s", place, why);
+        scratch_done(x);
+        return false;
     }
     lval_push(L, v);
     scratch_done(x);
+    return true;
+}
+
+static int f_yaml_decode(lua_State *L) {
+    if (!push_yaml(L, false))
+        return luaL_error(L, "yaml.decode: %s", lua_tostring(L, -1));
     return 1;
+}
+
+static int f_yaml_decode_all(lua_State *L) {
+    if (push_yaml(L, true))
+        return 1;
+    lua_pushnil(L);
+    lua_insert(L, -2);
+    return 2;
 }
 
 /* Raises the signal of the first unknown or unobserved value in v. */
@@ -157,7 +175,7 @@ static int f_suggest(lua_State *L) {
 
 void sandbox_open_data(lua_State *L, int globals) {
     static const luaL_Reg json[] = {{"encode", f_json_encode}, {"decode", f_json_decode}, {0}};
-    static const luaL_Reg yaml[] = {{"decode", f_yaml_decode}, {0}};
+    static const luaL_Reg yaml[] = {{"decode", f_yaml_decode}, {"decode_all", f_yaml_decode_all}, {0}};
     static const luaL_Reg base64[] = {{"encode", f_base64_encode}, {"decode", f_base64_decode}, {0}};
     luaL_newlib(L, json);
     lua_setfield(L, globals, "json");

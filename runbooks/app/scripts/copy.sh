@@ -1,54 +1,68 @@
 #!/bin/sh
-# Copies the paths that app.record has chosen. Only a snapshot with the tag `verified` counts as a backup. With MODE=staged, both
-# passes write into a local repository, so the pause does not wait for the network.
+# Copies the paths that app.record has chosen. A backup has the tag `verified`, or `doubtful` if a person must judge it.
+# With MODE=staged, both passes write into a local repository, so the pause does not wait for the network.
 # shellcheck source-path=SCRIPTDIR/lib
 set -e
-. ./lib/restic.sh # include
+. ./lib/images.sh # include
+. ./lib/locks.sh # include
 . ./lib/leftovers.sh # include
 
 fail_with_errors() { fail "There is no new backup, because $1: $(shorten_errors <errors)"; }
 add_sizes() { awk '$1 == "size" { sum += $2 } END { printf "%.0f\n", sum }' "$1"; }
+format_seconds() { echo "$(($1 / 1000000000)).$(($1 / 100000000 % 10)) s"; }
 
-print_images() { echo "Saving the images: $(du -sm quorate/images | cut -f 1) MB."; }
 print_copied() { sed -nE 's/.*"bytes_done":([0-9]+).*/\1/p' output | awk -v kib="$kib" '{ done = $1 }
   END { printf "Read %d of %d MB.\n", done / 1048576, kib / 1024 }'; }
 # The percentage of `restic copy` counts what it has read, so it can stay at 100 for minutes.
 print_uploaded() { echo "Uploading. Handed to restic's queue: $(grep -oE '[0-9]+ / [0-9]+ packs' output | tail -n 1)."; }
 
-save_images() {
-  mkdir -p quorate/images
-  while read -r image; do
-    watch_disk . print_images docker save -o "quorate/images/${image#*:}.tar" "$image" ||
-      fail_with_errors "Docker cannot save the image $image"
-  done <images
+# Before 0.16, restic damages the target of a link if it is not UTF-8 (https://github.com/restic/restic/issues/3311).
+list_link_lacks() {
+  case $(restic version) in 'restic 0.1'[45].*) ;; *) return 0 ;; esac
+  while IFS= read -r path; do find "$path" -name '*.quorate-*' -prune -o -type l -printf '%l\t%p\0' || true; done <included |
+    LC_ALL=C.UTF-8 grep -azv "^[^$tab]*$tab" | cut -z -f 2- | tr -c '[:print:]\0' '?' | tr '\0' '\n' |
+    sed "s/.*/lacks${tab}the target of the link & (it is not UTF-8, which needs restic 0.16)/"
 }
 
 measure() {
-  { cat paths; print_row path "$work/quorate"; } | measure_paths >sizes
-  cat summary sizes >quorate/contents
+  { cat paths definitions; print_row path "$work/quorate"; } | measure_paths >sizes
+  cat summary lacks sizes >quorate/contents
   mv sizes "$home/sizes"
   cp paths "$home/measured"
   kib=$(add_sizes quorate/contents)
 }
 
-# `restic tag` locks the repository against the other applications of this machine. A kill leaves this lock behind.
+# ---- the two repositories
+
+# `restic tag` locks the repository against the other applications of this machine.
 open_repository() {
+  MODE=direct target=$repository disk=. first_tag=draft least_free=''
+  [ ! -d "${target#local:}" ] || disk=${target#local:}
   rm -rf "$home/staging"
   exec 8>"$root/quorate/.repository.lock"
   flock -n 8 || { echo "Waiting for the backup of another application." >&2; flock 8; }
-  [ ! -e unfinished ] || restic unlock >/dev/null 2>&1 || true
 }
 
 prune_staging() { restic -r "$target" forget --group-by '' --keep-last 1 --prune --max-unused 20%; }
 
 # The same parameters split the files at the same places, so both repositories find the same duplicates.
 open_staging() {
+  target=$home/staging disk=. first_tag=$verdict least_free=$(($(read_free_kib .) - $(spare_kib .)))
   export RESTIC_FROM_PASSWORD="${RESTIC_PASSWORD-}" RESTIC_FROM_PASSWORD_FILE="${RESTIC_PASSWORD_FILE-}" \
     RESTIC_FROM_PASSWORD_COMMAND="${RESTIC_PASSWORD_COMMAND-}"
-  ! { restic -r "$target" unlock --remove-all && { [ ! -e unfinished ] || prune_staging; }; } >/dev/null 2>&1 || return 0
+  ! { restic -r "$target" unlock --remove-all && { [ ! "$was_unfinished" ] || prune_staging; }; } >/dev/null 2>&1 || return 0
   rm -rf "$target"
-  RESTIC_FROM_REPOSITORY=$RESTIC_REPOSITORY restic -r "$target" init --copy-chunker-params >/dev/null 2>errors ||
-    fail_with_errors "restic cannot create $target"
+  RESTIC_FROM_REPOSITORY=$repository restic -r "$target" init --copy-chunker-params >/dev/null 2>errors || open_repository
+}
+
+# ---- the passes
+
+# restic compares each pattern with each file, and one for all folders lengthens the pause by a fifth. So this finds quorate's
+# own copies. A line cannot end with a space, or have a line end.
+list_excluded() {
+  sed -n "s/^skip$tab\//\//p" paths
+  while IFS= read -r path; do find "$path" -name '*.quorate-*' -prune -print0 2>/dev/null || true; done <included |
+    sed -z 's/[][*?\\]/\\&/g; s/[[:space:]]/?/g' | tr '\0' '\n'
 }
 
 # mark_changed STAMP: lets restic read each file again that has changed since then. A write through mmap changes the times of its
@@ -58,23 +72,32 @@ mark_changed() {
   while IFS= read -r path; do find "$path" -type f -newer "$1" -exec touch -a -c {} + 2>/dev/null || true; done <written
 }
 
-# copy_files SECONDS TAGS: sets `snapshot`. The relative path gives the record the same place in each snapshot.
-copy_files() {
-  status=0
-  watch_disk "$disk" print_copied env RESTIC_REPOSITORY="$target" timeout --foreground -s INT -k 2 "$1" restic backup --json \
-    --host "$SERIES" --tag "$2" --files-from-verbatim included --exclude-file excluded quorate || status=$?
-  snapshot=$(sed -nE 's/.*"snapshot_id":"([0-9a-f]+)".*/\1/p' output)
+# run_backup SECONDS TAGS: the relative path gives the record the same place in each snapshot. A URL can have a password, so it is
+# not an argument.
+run_backup() {
+  export RESTIC_REPOSITORY="$target"
+  # shellcheck disable=SC2086 # no word or one
+  exec timeout --foreground -s INT -k 2 "$1" restic backup --json $no_scan --host "$SERIES" --tag "$2" \
+    --files-from-verbatim included --exclude-file excluded quorate
 }
 
-# A long pass leaves many changes, so it is repeated. The status 3 says that a file has vanished or is unreadable.
+# copy_files SECONDS TAGS: sets `status`, and `snapshot` if there is one. With the status 3, it lacks a file that has vanished or
+# is unreadable.
+copy_files() {
+  status=0 snapshot=''
+  watch_disk "$disk" print_copied run_backup "$@" || status=$?
+  case $status in 0 | 3) snapshot=$(sed -nE 's/.*"snapshot_id":"([0-9a-f]+)".*/\1/p' output) ;; esac
+}
+
+# A long pass leaves many changes, so it is repeated.
 copy_while_running() {
-  for pass in 1 2 3; do
+  for _ in 1 2 3; do
     begin=$(date +%s)
     touch -d '2 seconds ago' stamp
     xargs -r -d '\n' sync -f <written
     mark_changed "$home/stamp"
     copy_files 0 draft
-    [ "$status" = 0 ] || [ "$status" = 3 ] || fail_with_errors "restic has failed in its pass $pass"
+    [ "$snapshot" ] || return 0
     [ "$status" = 3 ] || mv stamp "$home/stamp"
     [ -e "$home/stamp" ] || mv stamp "$home/stamp"
     [ $(($(date +%s) - begin)) -gt 30 ] || break
@@ -84,75 +107,92 @@ copy_while_running() {
 
 # Prints what must not change during the pause.
 print_instant() {
-  list_containers | sort
-  docker ps -q --no-trunc -f status=running | sort >running
-  list_containers | grep -xFf running | grep -vxFf expected | sed 's,.*,/new-& running ,'
-  xargs -r docker container inspect -f '{{.Name}} {{.State.Status}} {{.State.StartedAt}}' <writers 2>&1 || true
+  containers=$(list_containers | sort)
+  echo "$containers"
+  { echo "$containers" | grep -vxFf expected; cat writers; } |
+    xargs -r docker container inspect -f '{{.Name}} {{.State.Status}} {{.State.StartedAt}}' 2>&1 || true
   while IFS= read -r path; do printf '%s\n' "$(read_identity "$path" 2>&1) $path"; done <written
 }
 
-begin_pause() {
-  docker ps -q --no-trunc -f status=running -f "label=com.docker.compose.project=$APP" \
-    -f label=com.docker.compose.oneoff=True >paused
-  docker ps -q --no-trunc -f status=running >running
-  grep -xFf writers running >>paused || true
-  touch -d "$((MAX_PAUSE + 15)) seconds" paused
-  # The timer also works after a kill of this script. It leaves the pause of a later backup alone.
-  # shellcheck disable=SC2016
-  setsid sh -c 'sleep "$1"; [ "$(stat -c %y paused)" != "$2" ] || xargs -r docker unpause <paused' timer \
-    $((MAX_PAUSE + 3)) "$(stat -c %y paused)" </dev/null >/dev/null 2>&1 8>&- 9>&- &
-  timer=$!
-  xargs -r docker pause <paused >/dev/null 2>errors || fail_with_errors "Docker cannot pause a container"
+copy_while_paused() {
+  begin_pause
+  before=$(print_instant)
+  copy_files "$MAX_PAUSE" "$first_tag,at=$(date +%s),run=$RUN,origin=$(cat origin)"
+  after=$(print_instant)
+  finish_pause
 }
 
-copy_while_paused() {
-  begin=$(date +%s%N)
-  begin_pause
-  print_instant >before
-  copy_files "$MAX_PAUSE" "$1,at=$(date +%s),run=$RUN,origin=$(cat origin)"
-  print_instant >after
-  end_pause
-  tenths=$((($(date +%s%N) - begin) / 100000000))
-  kill -- "-$timer" 2>/dev/null || kill "$timer" 2>/dev/null || true
+# remove_obstacle ATTEMPT: whether the passes should be repeated.
+remove_obstacle() {
+  case $status in 124 | 137) return 1 ;; esac
+  if [ "$MODE" = direct ]; then outwait_locks exclusive "$1"; return; fi
+  [ "$(read_free_kib .)" -lt "$least_free" ] || return 1
+  echo "The local copy does not fit, so quorate deletes it. The pause includes the upload of the last changes." >&2
+  open_repository
+}
+
+copy_twice() {
+  for attempt in 1 2 3 4 5; do
+    copy_while_running
+    [ -z "$snapshot" ] || copy_while_paused
+    [ -z "$snapshot" ] || return 0
+    remove_obstacle "$attempt" || break
+  done
   case $status in
-  0) ;;
   124 | 137) fail "There is no new backup, because the last changes need more than $MAX_PAUSE s. Raise max_pause" ;;
-  *) fail_with_errors "restic has not copied all files" ;;
+  *) fail_with_errors "restic has failed" ;;
   esac
 }
 
-# restic only warns of a missing path.
-verify_pause() {
-  xargs -r -d '\n' stat <included >/dev/null 2>errors || fail_with_errors "a path has vanished"
-  [ "$snapshot" ] && [ ! -e "$home/switch" ] && cmp -s before after && ! grep -qE '^/[^ ]* running ' after &&
-    ! grep -qvxFf after expected ||
-    fail "There is no new backup, because a container or a folder was started or replaced meanwhile. Try again"
+# Prints why the snapshot is not a whole copy of one instant. restic only warns of a missing path.
+judge_snapshot() {
+  if [ "$status" = 3 ]; then
+    echo "restic has not copied all files: $(shorten_errors <errors)"
+  elif ! missing=$(xargs -r -d '\n' stat <included 2>&1 >/dev/null); then
+    echo "a path has vanished: $missing"
+  elif [ -e "$home/switch" ] || [ "$before" != "$after" ] || printf '%s\n' "$after" | grep -qE '^/[^ ]* running ' ||
+    grep -qvxF -e "$after" expected; then
+    echo "a container or a folder was started or replaced during the pause"
+  fi
+}
+
+# ---- the snapshot in the site's repository
+
+# Sets `backup` from the repository. restic can skip a snapshot without a failure, and 0.17.0 and 0.17.1 hide a failed `tag`
+# (https://github.com/restic/restic/issues/5050).
+read_back() {
+  restic snapshots --no-lock --json --host "$SERIES" --tag "$verdict,run=$RUN" --tag draft 2>>errors |
+    sed 's/"short_id":"\([0-9a-f]*\)"/ \1\n/g' >snapshots
+  backup=$(awk '!/"tags":[^]]*"draft"/ && /"tags":/ { id = $NF } END { print id }' snapshots)
+}
+
+retag_staged() {
+  restic -r "$target" tag --remove "$first_tag" --add "$verdict" "$snapshot" >/dev/null 2>errors ||
+    fail_with_errors "restic cannot tag it"
+  snapshot=''
 }
 
 upload() {
-  restic unlock >/dev/null 2>&1 || true
-  watch_disk . print_uploaded restic copy --from-repo "$target" "$snapshot" && return
+  [ "$first_tag" = "$verdict" ] || retag_staged
+  for attempt in 1 2 3 4 5; do
+    # shellcheck disable=SC2086 # no word or one
+    if watch_disk . print_uploaded restic copy --from-repo "$target" --tag "$verdict,run=$RUN" $snapshot; then
+      read_back
+      return
+    fi
+    outwait_locks exclusive "$attempt" || break
+  done
   restic -r "$target" check --read-data >/dev/null 2>&1 || rm -rf "$target"
   fail_with_errors "the upload has failed"
 }
 
 # `tag` needs the repository for itself. In one that only appends, it adds the new snapshot, and cannot delete the old one.
 add_tag() {
-  for attempt in $(seq 40); do
-    ! restic tag --remove draft --add verified "$snapshot" >/dev/null 2>errors || return 0
-    [ "$attempt" -lt 3 ] || [ "$(restic list locks --no-lock --quiet)" ] || return 0
-    [ "$attempt" != 2 ] || echo "Waiting for another program, which has locked the repository." >&2
-    restic unlock >/dev/null 2>&1 || true
-    sleep $((attempt < 15 ? attempt - 1 : 15))
+  for attempt in $(seq 20); do
+    restic tag --remove draft --add "$verdict" "$snapshot" >/dev/null 2>errors || true
+    read_back
+    [ -z "$backup" ] && outwait_locks any "$attempt" || return 0
   done
-}
-
-# Sets `backup` from the repository, because restic can skip a snapshot without a failure.
-read_back() {
-  restic snapshots --no-lock --json --host "$SERIES" --tag "verified,run=$RUN" --tag draft 2>>errors |
-    sed 's/"short_id":"\([0-9a-f]*\)"/ \1\n/g' >snapshots
-  backup=$(awk '/"tags":[^]]*"verified"/ { id = $NF } END { print id }' snapshots)
-  [ "$backup" ] || fail_with_errors "the repository does not list it"
 }
 
 forget_drafts() {
@@ -163,13 +203,30 @@ forget_drafts() {
   fi >/dev/null 2>errors || echo "Snapshots with the tag draft stay, which are no backups: $(shorten_errors <errors)"
 }
 
-# A container is unhealthy from its pause until its next check (https://github.com/moby/moby/issues/46203).
-await_health() {
-  deadline=$(($(date +%s) + 120))
-  while unhealthy=$(docker ps --no-trunc -f health=unhealthy --format '{{.ID}} {{.Names}}' | grep -Ff healthy); do
-    [ "$(date +%s)" -lt "$deadline" ] || { echo "${unhealthy##* } has passed no health check since the pause."; break; }
-    sleep 0.5
-  done
+# A backup without this file would make the data look new.
+remember_data() {
+  cp known "$home/known.part"
+  sync "$home/known.part"
+  mv "$home/known.part" "$home/known"
+  sync "$home"
+}
+
+report() {
+  size="$(((kib + 1023) / 1024)) MB"
+  if [ "$verdict" = doubtful ]; then
+    echo "The snapshot $backup has $size. It is DOUBTFUL, so a restore takes it only with --input backup=$backup."
+  else
+    echo "The backup $backup has $size."
+  fi
+  if [ -z "$pausing" ]; then
+    echo "No container had to pause."
+  elif [ "$(cat recovered)" = "$ended" ]; then
+    echo "Clients waited for $(format_seconds $((ended - began)))."
+  else
+    echo "Clients waited for up to $(format_seconds $(($(cat recovered) - began))): $(format_seconds $((ended - began)))" \
+      "for the pause, and the rest for the next health checks, if a proxy follows them."
+  fi
+  sed -n "s/^lacks$tab\\(.*\\)/It lacks \\1./p" quorate/contents
 }
 
 enter_work
@@ -178,26 +235,25 @@ export RESTIC_CACHE_DIR="$root/quorate/.cache"
 trap end_pause EXIT
 trap 'exit 1' HUP INT TERM
 end_pause
-sed -n "s/^path$tab//p" paths >included
-sed -n "s/^skip$tab//p" paths | sed 's/\$/$$/g' >excluded
-target=$RESTIC_REPOSITORY disk=. tag=draft
-[ ! -d "${target#local:}" ] || disk=${target#local:}
-if [ "$MODE" = staged ]; then target=$home/staging disk=. tag=verified; open_staging; else open_repository; fi
+repository=$RESTIC_REPOSITORY verdict=$(cat verdict) was_unfinished=$([ ! -e unfinished ] || echo true)
+no_scan=$(restic backup --help | grep -oe --no-scan || true) # the scan only counts the files for the progress
+cat paths definitions | sed -n "s/^path$tab//p" >included
+list_excluded | sed 's/\$/$$/g' >excluded
 : >unfinished
-save_images
+{ save_images; list_link_lacks; } >lacks
 measure
-copy_while_running
-copy_while_paused "$tag"
-verify_pause
-# A backup without this file would make the data look new.
-cp known "$home/known.part"
-sync "$home/known.part"
-mv "$home/known.part" "$home/known"
-sync "$home"
+if [ "$MODE" = staged ]; then open_staging; else open_repository; fi
+copy_twice
+least_free=''
+await_health >recovered </dev/null 2>/dev/null 8>&- 9>&- &
+health_watch=$!
+doubt=$(judge_snapshot)
+[ -z "$doubt" ] || verdict=doubtful
+[ "$verdict" = doubtful ] || remember_data
 if [ "$MODE" = staged ]; then upload; else add_tag; fi
-read_back
+[ "$backup" ] || fail_with_errors "the repository does not list it"
 forget_drafts
 rm unfinished
-await_health
-echo "The backup $backup has $(((kib + 1023) / 1024)) MB. Clients waited for $((tenths / 10)).$((tenths % 10)) s."
-sed -n "s/^lacks$tab\\(.*\\)/It lacks \\1./p" summary
+wait "$health_watch"
+report
+[ -z "$doubt" ] || fail "The snapshot $backup is doubtful, and no backup, because ${doubt% }. Try again"

@@ -3,51 +3,96 @@
 # it can be a mount point. The marks in the folder `switch` let any later run finish or revert a half-done exchange.
 set -e
 . ./lib/machine.sh # include
+. ./lib/listing.sh # include
 
 mark() { sync -f "$(find_existing "$target")"; : >"$switch/$1-$number"; sync -f "$switch"; }
 has_mark() { [ -e "$switch/$1-$number" ]; }
+
+# has_content PATH [CONDITION…]: for a folder, it lists the entries in the file `entries`.
 has_content() {
-  [ -d "$1" ] || { exists "$1"; return; }
-  find "$1/" -mindepth 1 -maxdepth 1 ! -name '.quorate-*' -print0 >entries || fail "quorate cannot list $1"
+  is_folder "$1" || { exists "$1"; return; }
+  listed=$1
+  shift
+  find "$listed/" -mindepth 1 -maxdepth 1 ! -name '.quorate-*' "$@" -print0 >entries || fail "quorate cannot list $listed"
   [ -s entries ]
 }
+has_data() { has_content "$1" ! \( -name lost+found -type d -empty \); }
 
-# move FROM TO: never overwrites. Docker creates a folder in the place of a missing file.
+# set_aside [NAME]: moves the target or one of its entries away, which has appeared during a break of the run.
+set_aside() {
+  intruder=$target${1+/$1} aside=${new%-new-*}-between-$started
+  if is_folder "$intruder" && rmdir "$intruder" 2>/dev/null; then return 0; fi
+  exists "$aside" || echo "Files have appeared in $target during a break of the restore. They are in $aside."
+  [ $# = 0 ] || mkdir -p "$aside"
+  mv -T "$intruder" "$aside${1+/$1}"
+}
+set_aside_if_in() { ! exists "$1/$2" || set_aside "$2"; }
+set_aside_if_not_in() { exists "$1/$2" || [ "$2" = lost+found ] || set_aside "$2"; }
+
+# move FROM TO: one of them is the target. A name can be in both only if it has appeared in the target during a break.
 move() {
-  if [ -d "$1" ]; then
+  if is_folder "$1"; then
+    is_folder "$2" || ! exists "$2" || set_aside
     mkdir -p "$2"
     copy_owner "$1" "$2"
+    ! has_content "$2" || each_entry "$1" set_aside_if_in "$2"
     ! has_content "$1" || xargs -0 mv -n -t "$2" -- <entries
   elif exists "$1"; then
-    [ ! -d "$2" ] || rmdir "$2"
-    mv -nT "$1" "$2"
+    ! exists "$2" || set_aside
+    ! exists "$1" || mv -nT "$1" "$2"
   fi
-  ! has_content "$1" || fail "quorate cannot move $1 to $2, because both have a file with the same name"
+  ! has_content "$1" || fail "quorate cannot move $1 to $2"
+}
+
+list_carried() {
+  sed -n "s/^carry$tab//p" "$switch/rows" | while IFS= read -r path; do
+    [ "${path#"$target"/}" = "$path" ] || printf '%s\n' "${path#"$target"/}"
+  done
 }
 
 # carry FROM TO: the excluded paths inside the target stay with the application.
 carry() {
-  sed -n "s/^carry$tab//p" "$switch/rows" | while IFS= read -r path; do
-    inner=${path#"$target"/}
-    [ "$inner" != "$path" ] && has_content "$1/$inner" && ! has_content "$2/$inner" || continue
+  list_carried | while IFS= read -r inner; do
+    has_content "$1/$inner" && ! has_content "$2/$inner" || continue
     mkdir -p "$(dirname "$2/$inner")"
     mv -T "$1/$inner" "$2/$inner"
   done
 }
 
-exchange() {
-  if ! has_mark kept; then
-    exists "$new" || fail "The restored copy $new is gone"
-    if has_content "$target"; then
-      [ "$volume" = - ] || docker volume create "$volume" >/dev/null
-      move "$target" "$kept"
-    fi
-    mark kept
+is_unchanged_file() {
+  [ -f "$target" ] && [ "$(stat -c '%f %u %g %y' "$target")" = "$(stat -c '%f %u %g %y' "$saved")" ] && cmp -s "$saved" "$target"
+}
+
+keep_former() {
+  exists "$new" || fail "The restored copy $new is gone"
+  if has_data "$target" || exists "$kept"; then
+    [ "$volume" = - ] || docker volume create "$volume" >/dev/null
+    move "$target" "$kept"
   fi
+  mark kept
+}
+
+put_in_place() {
   move "$new" "$target"
   rm -rf "$new"
+  if [ "$is_resumed" ] && is_folder "$target"; then each_entry "$target" set_aside_if_not_in "$saved"; fi
+  has_same_entries "$saved" "$target" || fail "After the exchange, $(describe_difference "$target")"
+  [ -z "$(list_carried)" ] || mark compared
+}
+
+exchange() {
+  saved=data/tree$source is_resumed=''
+  if has_mark kept; then
+    is_resumed=true
+  elif ! exists "$kept" && is_unchanged_file; then
+    rm -f "$new"
+    return
+  else
+    keep_former
+  fi
+  has_mark compared || put_in_place
   carry "$kept" "$target"
-  sync -f "$target"
+  sync -f "$(find_existing "$target")"
   exists "$kept" || return 0
   if [ "$volume" = - ]; then echo "The former $target is in $kept."; else echo "The volume $volume has the former data."; fi
 }
@@ -70,18 +115,26 @@ revert() {
 # each_folder FUNCTION: calls it with the variables of each row.
 each_folder() {
   number=0
-  while IFS=$tab read -r kind target new kept volume; do
+  while IFS=$tab read -r kind target new kept volume source; do
     number=$((number + 1))
     [ "$kind" != folder ] || "$1" </dev/null
   done <"$switch/rows"
 }
 
+# Most links have come back with their folder, or lie behind an earlier link.
+create_links() {
+  sed -n "s/^link$tab//p" "$switch/rows" | while IFS=$tab read -r link path; do
+    exists "$link" || { create_parents "$link"; ln -s "$path" "$link"; sync -f "$path"; }
+  done
+}
+
 enter_work
-switch=$home/switch
+switch=$home/switch started=$(date +%s)
 [ -d "$switch" ] || { [ "${REVERTS-}" ] && exit; fail "The folder $switch is gone. Start this runbook again"; }
-containers=$(list_containers) running=$(docker ps -q --no-trunc)
+containers=$(list_containers)
 if [ -e "$switch/rows" ] || [ -z "${REVERTS-}" ]; then
-  ! printf %s "$containers" | grep -qxF -e "$running" || fail "A container of $APP has started during the restore. Stop it"
+  states=$(echo "$containers" | xargs -r docker container inspect -f '{{.State.Running}}')
+  case $states in *true*) fail "A container of $APP has started during the restore. Stop it" ;; esac
 fi
 if [ -e "$switch/rows" ] && { [ "${REVERTS-}" ] || [ -e staged ]; }; then
   each_folder revert
@@ -89,9 +142,10 @@ if [ -e "$switch/rows" ] && { [ "${REVERTS-}" ] || [ -e staged ]; }; then
 fi
 [ -z "${REVERTS-}" ] || exit 0
 if [ -e staged ]; then
-  rm -f fetched "$switch"/kept-* "$switch"/cleared-* # the tree shares its files with production from here on
+  rm -f fetched "$switch"/kept-* "$switch"/cleared-* "$switch"/compared-* # the tree shares its files with production from here on
   sync -f .
   mv staged "$switch/rows"
   sync -f .
 fi
 each_folder exchange
+create_links

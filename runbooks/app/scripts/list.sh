@@ -1,15 +1,21 @@
 #!/bin/sh
-# Prints the rows for app.parse_backups: the newest verified snapshots of SERIES, and the contents of the snapshot BACKUP.
+# Prints the rows for app.parse_backups: the newest snapshots of SERIES, and the contents of the snapshot BACKUP.
 set -e
 . ./lib/restic.sh # include
 
 refuse() { print_row problem "$*"; exit 0; }
 
-# ask COMMAND ARGUMENT…: prints the answer. Each line of an error becomes a row.
+# ask COMMAND ARGUMENT…: prints the answer. The errors become a row.
 ask() {
   { { restic --no-lock --no-cache --quiet "$@" </dev/null || echo "status $?" >&2; } \
-    2>&1 >&3 | shorten_errors | sed "s/^/error$tab/"; } 3>&1
+    2>&1 >&3 | shorten_errors | sed "s/^./error$tab&/"; } 3>&1
 }
+
+# Reads the list of restic, and prints a line "TIME SNAPSHOT" for each, the newest first.
+split_snapshots() {
+  sed 's/"short_id":"[0-9a-f]*"}/&\n/g' | sed -nE 's/^[[,](.*"tags":[^]]*"at=([0-9]+)".*)/\2 \1/p' | sort -srn -k 1,1
+}
+choose() { printf '%s\n' "$snapshots" | grep -m "$1" -e "$2" | cut -d ' ' -f 2-; }
 
 command -v restic >/dev/null || refuse "restic is missing. Install it, in version 0.14 or later."
 version=$(restic version)
@@ -17,14 +23,23 @@ case $version in 'restic 0.'?.* | 'restic 0.1'[0-3].*) refuse "quorate needs res
 load_credentials
 [ "${RESTIC_PASSWORD-}${RESTIC_PASSWORD_FILE-}${RESTIC_PASSWORD_COMMAND-}" ] ||
   refuse "The setting credentials has no line RESTIC_PASSWORD=."
+[ -z "$ambiguous" ] || print_row ambiguous "$ambiguous"
 print_row now "$(date +%s)"
 print_row series "$SERIES"
 folder=${REPOSITORY#local:}
 [ ! -d "$folder" ] || print_row filesystem "$(findmnt -n -o FSTYPE -T "$folder" | tail -n 1)"
-# Each start of restic derives its key for half a second, so both sides of this pipe ask at the same time.
-ask snapshots --json --latest 2 --host "$SERIES" --tag verified | {
-  [ "${BACKUP-}" != latest ] || set -- --host "$SERIES" --tag verified
-  [ -z "${BACKUP-}" ] || ask dump "$BACKUP" /quorate/contents "$@"
-  sed "s/^\\[/snapshots$tab&/"
-}
-[ "${BACKUP:-latest}" = latest ] || ask snapshots --json "$BACKUP" | sed "s/^\\[/wanted$tab&/"
+answer=$(ask snapshots --json --host "$SERIES" --tag verified --tag doubtful)
+printf '%s\n' "$answer" | grep "^error$tab" || true
+printf '%s\n' "$answer" | grep -qE '^(\[|null)' || exit 0
+snapshots=$(printf '%s\n' "$answer" | split_snapshots)
+print_row snapshots "[$(choose 2 '"tags":[^]]*"verified"' | paste -sd ,)]"
+print_row doubtful "[$(choose 1 '"tags":[^]]*"doubtful"')]"
+[ "${BACKUP-}" ] || exit 0
+# restic 0.15.0 and 0.15.1 ignore --host and --tag in `dump latest` (https://github.com/restic/restic/issues/4211).
+if [ "$BACKUP" = latest ]; then
+  chosen=$(choose 1 '"tags":[^]]*"verified"')
+else
+  chosen=$(choose 1 "\"id\":\"$BACKUP")
+  print_row wanted "[$chosen]"
+fi
+[ -z "$chosen" ] || ask dump "$(printf '%s\n' "$chosen" | sed -E 's/.*"id":"([0-9a-f]+)".*/\1/')" /quorate/contents

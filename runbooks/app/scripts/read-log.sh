@@ -1,5 +1,5 @@
 #!/bin/sh
 # Reads lines "SERVICE CONTAINER", and prints the last lines of each log.
-. ./../../../stdlib/app/lib/mask.sh # include
+. ./lib/mask.sh # include
 
 while read -r service container && [ "$container" ]; do print_log "$container" </dev/null | sed "s/^/$service: /"; done

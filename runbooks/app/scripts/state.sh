@@ -3,12 +3,19 @@
 # shellcheck disable=SC2086 # lists of IDs
 set -e
 . ./lib/machine.sh # include
+. ./lib/pause.sh # include
 . quorate/disks.sh # include
 
 # The answer of a member is JSON, and a path can have any bytes.
 answer() { printf '{"rows": "%s"}\n' "$(base64 -w 0)"; }
 refuse() { print_row unread "$1" "$2" | answer; fail "$1"; }
 label() { printf '(index .Config.Labels "com.docker.%s")' "$1"; }
+
+# Compose 1 writes relative paths.
+list_files() {
+  printf '{{range split %s ","}}{{if .}}\nneeds\t{{if ne (printf "%%.1s" .) "/"}}{{$folder}}/{{end}}{{.}}{{end}}{{end}}' \
+    "$(label "compose.project.$1")"
+}
 
 print_containers() {
   ids=$(list_containers) || return
@@ -19,11 +26,10 @@ print_containers() {
 '"NetworkMode": {{json .NetworkMode}}}, {{end}}'\
 '"Config": {"Labels": { {{range $key, $value := .Config.Labels}}{{if eq (printf "%.11s" $key) "com.docker."}}'\
 '{{json $key}}: {{json $value}}, {{end}}{{end}}"": ""}}}'"{{range .Mounts}}
-{{if .Name}}uses$tab{{.Name}}{{else}}needs$tab{{.Source}}{{end}}{{end}}{{with $(label compose.project.working_dir)}}
+{{if .Name}}uses$tab{{.Name}}{{else}}needs$tab{{.Source}}{{end}}{{end}}\
+{{\$folder := $(label compose.project.working_dir)}}{{with \$folder}}
 needs$tab{{.}}
-needs$tab{{.}}/.env{{end}}{{range split $(label compose.project.config_files) \",\"}}
-needs$tab{{.}}{{end}}{{range split $(label compose.project.environment_file) \",\"}}
-needs$tab{{.}}{{end}}"
+needs$tab{{.}}/.env{{end}}$(list_files config_files)$(list_files environment_file)"
 }
 
 print_services() {
@@ -41,7 +47,10 @@ list_rows() { printf '%s\n' "$rows" | sed -n "s/^$1$tab\\(.\\)/\\1/p" | sort -u;
 
 print_volumes() {
   present=$(docker volume ls -q) || return
-  printf '%s\n' "$present" | grep -xF -e "$(list_rows uses)" | xargs -r docker volume inspect -f \
+  own=$(docker volume ls -q -f "label=com.docker.compose.project=$APP" &&
+    docker volume ls -q -f "label=com.docker.stack.namespace=$APP") || return
+  for name in $own; do print_row own "$name"; done
+  printf '%s\n' "$present" | grep -xF -e "$(list_rows uses)" -e "$own" | xargs -r docker volume inspect -f \
     "volume$tab{{.Name}}$tab{{.Driver}}$tab{{.Mountpoint}}$tab{{index .Options \"type\"}}$tab{{index .Options \"device\"}}
 needs$tab{{or (index .Options \"device\") .Mountpoint}}"
 }
@@ -58,16 +67,34 @@ print_path() {
 read_engine() { rows=$(print_containers && print_services) && rows="$rows
 $(print_volumes)"; }
 
+list_known() { printf '%s\n' "$known" | sed -n "s/^$1$tab//p" | cut -f "${2:-1}"; }
+
+# Prints the services of the last backup that its Compose files no longer have as a key. Only app.record reads them exactly.
+print_removed() {
+  files=$(list_known compose)
+  [ "$files" ] && texts=$(printf '%s\n' "$files" | xargs -d '\n' cat 2>/dev/null) || return 0
+  for service in $(list_known runs); do
+    printf '%s\n' "$texts" | grep -qE "^([^#]*[[:space:]{,\"'])?${service}[\"' ]*:" || print_row removed "$service"
+  done
+}
+
 # The last row shows that the answer is complete.
 print_all() {
   printf '%s\n' "$rows" "$known"
-  { list_rows needs; printf '%s\n' "$known" | cut -s -f 4; } | grep '^/' | sort -u | while IFS= read -r path; do
+  { list_rows needs; list_known data 3; list_known known; echo "$root"; } | grep '^/' | sort -u | while IFS= read -r path; do
     print_path "$path"
   done
-  q_list_unmounted | while read -r _ _ point; do print_row unmounted "$point"; done
+  q_list_unmounted | while read -r _ _ point; do
+    print_row unmounted "$point"
+    q_list_mounted | grep -F "$point/" | sed "s/^/disk$tab/"
+  done
   [ ! -e "$home/switch" ] || print_row restoring
-  # The time of this file is the latest end of the pause.
-  [ -z "$(find "$home/backup/paused" -newermt now 2>/dev/null)" ] || print_row pausing
+  print_removed
+  if is_pause_overdue; then
+    sed "s/^/overdue$tab/" "$home/backup/paused"
+  elif [ -e "$home/backup/paused" ]; then
+    print_row pausing
+  fi
   print_row engine "$root" "$is_manager" "$node_id"
 }
 

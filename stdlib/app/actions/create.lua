@@ -44,6 +44,12 @@ return action(machine.declare {
     local has_way_back = any(m:read_json(m.former_file).containers, lib.is_up) and m:read(m.work .. "/test-result") ~= "failed"
     if problem and (has_way_back or not any(m:list(), lib.is_up)) then ctx.fail(problem) end
     if not problem then ctx.progress(startup.describe(record.services, with.job.checks)) end
+    local stopped = filter(record.expected, function(service)
+      local own = filter(record.containers, function(container) return container.service == service end)
+      return own[1] ~= nil and not any(own, lib.is_up)
+    end)
+    notes[#notes + 1] = stopped[1] and "These services differ from the backup, in which they were stopped: " ..
+      table.concat(stopped, ", ")
     notes[#notes + 1] = find_old_address(m, record)
     m:write(m.work .. "/problem", lib.write_rows(list{ problem and { "problem", problem } })) -- for the postcondition
     return { kept = table.concat(notes, "\n") }

@@ -18,7 +18,7 @@ return action(machine.declare {
     local layout = with.layout or ctx.fail("quorate could not read the application on " .. with.job.node)
     if m:read(m.former_file) then
       local origins = list{ ctx.run.id, with.follows }
-      m:write(m.home .. "/known", lib.write_rows(lib.list_known(layout, m:read_record().expected, origins)) ..
+      m:write(m.home .. "/known", lib.write_rows(lib.list_known(layout, m:read_record(), origins)) ..
         (m:read(m.work .. "/problem") or ""))
     end
     m:run_script(remove_script, m.home, folder)

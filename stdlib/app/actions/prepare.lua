@@ -1,5 +1,5 @@
 local machine, obstacles, stack = library "app/machine", library "app/obstacles", library "app/stack"
-local text = library "common/text"
+local decision, images, text = library "app/decision", library "app/images", library "common/text"
 
 local network_settings = { "Driver", "IPAM", "Options", "Labels", "Internal", "Attachable", "EnableIPv6", "EnableIPv4" }
 
@@ -13,24 +13,9 @@ local function create_network(m, name, network)
   return "The network " .. name .. " has another subnet than in the backup."
 end
 
--- The rows for scripts/stage.sh. A link inside a replaced folder comes with this folder.
-local function list_orders(layout)
-  local rows, replaced = list{}, filter(layout.places, "replace")
-  local function find_outer(path) return (find(replaced, function(place) return lib.is_within(path, place.path) end)) end
-  for _, place in ipairs(layout.places) do
-    rows[#rows + 1] = place.replace and { "replace", place.path, place.target, place.volume or "-" } or
-      { "fill", place.path, place.target, tostring(place.is_project == true) }
-  end
-  for link, path in pairs(layout.links) do rows[#rows + 1] = not find_outer(link) and { "link", link, path } or nil end
-  for _, path in ipairs(layout.skipped) do
-    local outer = find_outer(path)
-    rows[#rows + 1] = outer and { "carry", outer.target .. string.sub(path, #outer.path + 1) }
-  end
-  return rows
-end
-
 return action(machine.declare {
-  summary = "Check that the fetched backup fits this machine, and create the networks, volumes and secrets that are missing",
+  summary = "Check that the fetched backup fits this machine, decide what happens to each path, and create the networks, " ..
+    "volumes and secrets that are missing",
   describe = "check ports and mounts, and create missing networks and volumes",
   inputs = { had_data = { type = "boolean", required = true, description = "whether the plan has named this machine's data" } },
   outputs = { doubt = "what a person must decide, or empty", kept = "what differs from the backup" },
@@ -49,10 +34,13 @@ return action(machine.declare {
                "create the volume " .. name)
       end
     end
-    m:write(m.work .. "/places", lib.write_rows(list_orders(record.layout)))
+    local difference, lacks = decision.make(m, record.layout)
+    notes[#notes + 1] = difference
+    if difference then ctx.log(difference) end
     local full = filter(record.layout.places, function(place) return place.is_written and place.has_files end)
     local names = map(full, function(place) return place.volume or place.target end)
-    return { kept = table.concat(notes, "\n"), doubt = names[1] and not with.had_data and with.job.node .. " has files in " ..
-      text.few_names(names) .. ", which can be newer than the backup. The restore moves them aside. " or "" }
+    local newer = names[1] and not with.had_data and with.job.node .. " has files in " .. text.few_names(names) ..
+      ", which can be newer than the backup. The restore moves them aside. " or ""
+    return { kept = table.concat(notes, "\n"), doubt = newer .. lacks .. images.describe_others(record) }
   end,
 })

@@ -1,7 +1,9 @@
 local machine, obstacles, stack = library "app/machine", library "app/obstacles", library "app/stack"
-local text = library "common/text"
+local definitions, images, text = library "app/definitions", library "app/images", library "common/text"
 
 local large_layer = 20 << 20 -- bytes. Most containers write a few files outside their mounts
+local stop_ms = 60000 -- how long `docker compose stop` can take
+local longest_health_wait = 600 -- seconds. A backup does not wait for a rarer check
 
 local function get_present(m, path) return m:get(path) or m.ctx.fail("The application has changed since the plan. Try again") end
 
@@ -46,21 +48,59 @@ local function list_lacking(m, member, containers)
   return unique(lacking)
 end
 
--- The name and the text of each file for scripts/copy.sh.
-local function list_orders(m, record, lacking, origins)
+-- The seconds in which a container must be healthy again after the pause. The defaults are those of HEALTHCHECK
+-- (https://docs.docker.com/reference/dockerfile/#healthcheck).
+local function list_patience(containers)
+  local rows = list{}
+  for _, container in ipairs(filter(containers, function(one) return (one.State.Health or {}).Status == "healthy" end)) do
+    local check = filter(container.Config.Healthcheck or {}, function(value) return type(value) == "number" and value > 0 end)
+    local interval, timeout = (check.Interval or 30e9) / 1e9, (check.Timeout or 30e9) / 1e9
+    local limit = math.ceil(math.min(interval * (check.Retries or 3), longest_health_wait) + math.min(timeout, 30))
+    if container.State.Running and interval <= longest_health_wait then
+      rows[#rows + 1] = { container.Id, limit }
+    end
+  end
+  return rows
+end
+
+local function write_summary(m, record, lacking, doubt)
+  local head = { "backup", 1, m.ctx.run.id, m.job.node, m.job.address or "", m.root, record.layout.project or "", m.job.project }
+  local rows = concat(list{ head }, map(lacking, function(what) return { "lacks", what } end))
+  rows[#rows + 1] = doubt and { "doubt", doubt }
+  rows[#rows + 1] = not record.containers[1] and "only_files" or nil
+  return rows
+end
+
+-- `files`: the rows of some files for scripts/copy.sh. → the name and the text of each of its files
+local function list_orders(record, origins, files)
   local layout = record.layout
   local writers = filter(record.containers, function(container)
     return any(container.Mounts, function(mount) return mount.RW and layout.sources[mount.Name or mount.Source] ~= nil end)
   end)
-  local healthy = filter(writers, function(container) return (container.State.Health or {}).Status == "healthy" end)
-  local head = { "backup", 1, m.ctx.run.id, m.job.node, m.job.address or "", m.root, layout.project or "" }
-  local files = map({
-    images = unique(map(record.containers, "Image")), writers = map(writers, "Id"), healthy = map(healthy, "Id"),
-    written = keys(layout.written), known = lib.list_known(layout, record.expected, origins), origin = take(origins, 1),
-    expected = concat(layout.ids, values(map(layout.written, function(identity, path) return identity .. " " .. path end))),
-    summary = concat(list{ head }, map(lacking, function(what) return { "lacks", what } end)),
-  }, function(rows, name) return list{ name, lib.write_rows(rows) } end)
-  return concat(table.unpack(values(files)))
+  files.writers, files.patience, files.written = map(writers, "Id"), list_patience(record.containers), keys(layout.written)
+  files.known, files.origin = lib.list_known(layout, record, origins), take(origins, 1)
+  files.expected = concat(layout.ids, values(map(layout.written, function(identity, path) return identity .. " " .. path end)))
+  return concat(table.unpack(values(map(files, function(rows, name) return list{ name, lib.write_rows(rows) } end))))
+end
+
+-- In a project that quorate has never seen running, these containers were stopped together. A job has ended earlier.
+local function list_last_stopped(containers)
+  local function ended(container) return swarm.parse_time(container.State.FinishedAt) or 0 end
+  local last = math.max(0, table.unpack(map(containers, ended)))
+  return unique(map(filter(containers, function(container) return ended(container) >= last - stop_ms end), "service"))
+end
+
+-- → the services that must run, and those of them that a restore must see working. `defined`: a set, or nil
+local function list_services(member, containers, defined, accept_new)
+  local expected = filter(lib.some(member.expected) or list_last_stopped(containers), function(service)
+    local own = filter(containers, function(container) return container.service == service end)
+    if accept_new and member.runs then return any(own, lib.is_up) end
+    return own[1] ~= nil or not defined or defined[service]
+  end)
+  return expected, filter(expected, function(service)
+    if member.runs then return not contains(member.failing or {}, service) end
+    return any(containers, function(container) return container.service == service end)
+  end)
 end
 
 return action(machine.declare {
@@ -68,24 +108,29 @@ return action(machine.declare {
   describe = "record the containers, networks, volumes and secrets",
   inputs = { member = { type = "map", required = true, description = "from app.facts" },
              follows = { type = "string", description = "the origin of the newest backup" },
-             accept_new = { type = "boolean", default = false, description = "as in app/backup" } },
+             accept_new = { type = "boolean", default = false, description = "as in app/backup" },
+             doubt = { type = "string", description = "why the plan calls the snapshot doubtful" } },
   run = function(ctx, with, m)
     local member = with.member
-    if not member.runs or member.refusal or (member.replaced or member.unused) and not with.accept_new then
+    local has_doubt = member.doubt or (member.replaced or member.unused) and not with.accept_new
+    if not member.has_files or member.refusal or has_doubt and not with.doubt then
       ctx.fail("The application has changed since the plan. Start this runbook again")
     end
-    local containers = map(member.layout.ids, function(id) return read_container(m, id) end)
-    local expected = filter(member.expected, function(service)
-      return not with.accept_new or any(containers, function(one) return one.service == service and lib.is_up(one) end)
-    end)
-    local services = filter(expected, function(service) return not contains(member.failing or {}, service) end)
+    local layout = copy(member.layout)
+    local containers = map(layout.ids, function(id) return read_container(m, id) end)
+    local defined = definitions.record(m, layout, containers)
+    local expected, services = list_services(member, containers, defined.services, with.accept_new)
     local objects, unsaved = stack.record(m, containers, m.work .. "/quorate")
-    local record = { containers = containers, services = services, expected = expected, layout = member.layout, stack = objects,
+    local image_users, digests = images.record(m, containers)
+    local record = { containers = containers, services = services, expected = expected, layout = layout, stack = objects,
                      networks = objects and objects.objects.networks or read_networks(m, containers), volumes = {},
-                     architecture = m.info.Architecture, address = with.job.address }
-    for _, name in ipairs(member.layout.volumes) do record.volumes[name] = get_present(m, "/volumes/" .. name) end
-    local origins = list{ member.origins[1] or ctx.run.id, with.follows }
-    local orders = list_orders(m, record, concat(list_lacking(m, member, containers), unsaved), origins)
+                     architecture = m.info.Architecture, address = with.job.address, digests = digests,
+                     compose_files = unique(defined.compose_files) }
+    for _, name in ipairs(layout.volumes) do record.volumes[name] = get_present(m, "/volumes/" .. name) end
+    local lacking = concat(list_lacking(m, member, containers), lib.list_reasons(defined.lacking), unsaved)
+    local orders = list_orders(record, list{ member.origins[1] or ctx.run.id, with.follows }, {
+      ["image-users"] = image_users, definitions = map(defined.paths, function(path) return { "path", path } end),
+      summary = write_summary(m, record, lacking, with.doubt), verdict = list{ with.doubt and "doubtful" or "verified" } })
     m:write(m.work .. "/quorate/record.json", json.encode(record, { indent = true }))
     m:run_script([[cd "$1"; shift; while [ $# != 0 ]; do printf %s "$2" >"$1"; shift 2; done]],
                  m.work, "paths", member.paths, orders)

@@ -1,9 +1,11 @@
 -- Only the listed settings reach the side copy. With its labels, a proxy would send clients to it, and Compose would adopt it.
 
 local machine, stack, startup = library "app/machine", library "app/stack", library "app/startup"
-local text = library "common/text"
+local definitions, text = library "app/definitions", library "common/text"
 
 local harmless_settings = { "ShmSize", "Tmpfs", "Init", "ReadonlyRootfs", "Ulimits", "GroupAdd", "Sysctls", "PidsLimit" }
+
+local check_interval = 200000000 -- nanoseconds. quorate waits for the first success, however many checks fail before
 
 local function name_of(side, container) return side.name .. "-" .. lib.name_of(container) end
 
@@ -59,7 +61,7 @@ local function describe(m, record, side, container)
   body.Image, body.MacAddress = record.images[container.Image], nil
   body.Labels = map(body.Labels, function() return "" end)
   body.Labels["quorate.side"], body.Labels["quorate.service"] = side.mark, container.service
-  if body.Healthcheck then body.Healthcheck.Interval, body.Healthcheck.StartInterval = 1000000000, nil end
+  if body.Healthcheck then body.Healthcheck.Interval, body.Healthcheck.StartInterval = check_interval, nil end
   if (container.HostConfig.Memory or 0) > 0 then limit = math.min(limit, container.HostConfig.Memory) end
   local host = { Mounts = list_mounts(m, record, container), Memory = limit, OomScoreAdj = 1000, CpuShares = 256,
                  LogConfig = { Type = "json-file", Config = { ["max-size"] = "10m" } } }
@@ -89,12 +91,15 @@ local function create(m, record, side, tested)
     local created, why = m:request("POST", request[1], request[2])
     if not created then return "Docker cannot create the side copy: " .. why end
   end
+  for _, container in ipairs(tested) do definitions.insert_copied(m, container, name_of(side, container)) end
 end
 
 -- Returns the problem or nil, and whether the services have caused it.
 -- Production keeps a fifth of the free memory, and half of the free disk.
 local function try(m, record, tested)
   if record.architecture ~= m.info.Architecture then return "the images need a machine with " .. record.architecture .. "." end
+  local absent = map(filter(record.borrowed, "is_absent"), "description")
+  if absent[1] then return "no service has started, because the backup lacks " .. text.names(absent) .. "." end
   local allowed = tonumber(string.match(m:ask("cat", "/proc/meminfo"), "MemAvailable:%s*(%d+)")) * 1024 * 4 // 5
   local needed, floor, mark = sum(tested, "memory"), read_free_bytes(m) // 2, m.job.project .. "-" .. m.job.purpose
   if needed + #tested * (16 << 20) > allowed then
@@ -143,7 +148,8 @@ return action(machine.declare {
     end
     if with.may_fail then m:write(m.work .. "/test-result", has_failed and "failed" or "") end
     if has_failed then problem = problem .. "\nThe restore will not go back if this happens again." end
-    local proof = tested[1] and "From the backup alone, " .. startup.describe(unique(map(tested, "service")), with.job.checks)
+    local source = record.borrowed[1] and "With images of this machine, " or "From the backup alone, "
+    local proof = tested[1] and source .. startup.describe(unique(map(tested, "service")), with.job.checks)
     return { problem = problem or "", summary = (proof or "The files and the images of the backup are readable.") .. omitted }
   end,
 })

@@ -1,7 +1,7 @@
 -- How the actions reach the machine of a job. Definitions have secrets, so they pass only through the input and the output of
 -- commands, and never through arguments, outputs of steps or the journal.
 
-local lib = library "app"
+local images, lib = library "app/images", library "app"
 local request_script = library "app/request.sh"
 local machine = {}
 
@@ -47,7 +47,7 @@ function machine.write(m, path, text) m:run({ "sh", "-ec", write_script, "sh", p
 -- status.
 function machine.request(m, method, path, body)
   local text = body and json.encode(body) or ""
-  local answer = m:run({ "sh", "-c", request_script }, { reads = method == "GET", stdin = method .. " " .. path ..
+  local answer = m:run({ "sh", "-c", request_script }, { reads = method ~= "POST", stdin = method .. " " .. path ..
     " HTTP/1.0\r\nHost: docker\r\nContent-Type: application/json\r\nContent-Length: " .. #text .. "\r\n\r\n" .. text })
   local status, content = string.match(answer, "^HTTP/%S+ (%d+).-\r\n\r\n(.*)")
   if not status then m.ctx.fail(m.job.node .. ": Docker has not answered " .. method .. " " .. path) end
@@ -81,11 +81,12 @@ function machine.list(m, labels)
   return filter(found, function(container) return labels ~= nil or lib.belongs_to(m.job.project, container.Config.Labels) end)
 end
 
--- The record of the fetched backup. `images` maps its IDs to those of this engine.
+-- The record of the fetched backup. `images` maps its IDs to those of this engine. `borrowed`: see lib/images.lua.
 function machine.read_record(m)
   local record = m:read_json(m.work .. "/quorate/record.json") or m.ctx.fail("The fetched backup is gone. Start a new run")
   local rows = lib.read_rows(m:ask("cat", m.work .. "/quorate/loaded", m.work .. "/quorate/contents"))
-  record.images = to_map(rows.image, lib.key_of, function(row) return row[2] end)
+  record.images = to_map(rows.image or {}, lib.key_of, function(row) return row[2] end)
+  record.borrowed = images.borrow(m, record)
   record.kib = sum(rows.size, lib.key_of)
   return record
 end

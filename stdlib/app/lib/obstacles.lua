@@ -1,6 +1,7 @@
 -- What would stop a restore on this machine, or let it harm another program. Each function returns a list of sentences.
 
 local lib, places, project = library "app", library "app/places", library "app/project"
+local images = library "app/images"
 local obstacles = {}
 
 local paths_script = library "common/disks.sh" .. [[
@@ -12,6 +13,7 @@ for path; do
   printf 'path\t%s\t%s\t%s\n' "$path" "$(realpath -m "$path")" "$state"
 done
 findmnt -ln -o TARGET | sed 's/^/mounted\t/'
+q_list_mounted | sed 's/^/disk\t/'
 q_list_unmounted | while read -r _ file point; do printf 'unmounted\t%s\t%s\n' "$point" "$file"; done
 cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$4 == "0A" { sub(/:/, "\t", $2); print "listens\t" $2 }'
 ]]
@@ -61,7 +63,8 @@ end
 
 local function check_place(m, place, rows, others)
   local found, mounted = list{}, lib.column(rows, "mounted")
-  for _, disk in ipairs(filter(rows.unmounted or list{}, function(row) return lib.is_within(place.target, row[1]) end)) do
+  local function is_needed(row) return lib.needs_disk(place.target, row[1], lib.column(rows, "disk")) end
+  for _, disk in ipairs(filter(rows.unmounted or list{}, is_needed)) do
     found[#found + 1] = "The disk " .. disk[1] .. " is not mounted. Mount it, or remove it from " .. disk[2] .. "."
   end
   if not place.replace then return found end
@@ -117,8 +120,13 @@ end
 
 -- Fails the action if there is an obstacle. The places of the record get their `target`.
 function obstacles.refuse(m, record)
+  local first = record.containers[1] -- a backup of 0.8.0 has the name of its project only here
+  local renaming = lib.describe_renaming(lib.label(first, "stack.namespace") or lib.label(first, "compose.project"),
+                                         m.job.project, trim(m:read(m.work .. "/fetched") or "BACKUP"))
+  if renaming then m.ctx.fail(renaming) end
   local rows = examine(m, record)
-  local others, found, own_ports = obstacles.list_others(m), check_sources(m, record, rows), {}
+  local others, own_ports = obstacles.list_others(m), {}
+  local found = concat(images.list_absent(record), check_sources(m, record, rows))
   for _, container in ipairs(filter(m:list(), lib.is_up)) do
     for _, bindings in pairs(container.HostConfig.PortBindings or {}) do
       for _, binding in ipairs(bindings) do own_ports[binding.HostPort] = true end

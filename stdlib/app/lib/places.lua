@@ -1,4 +1,5 @@
--- Decides what a backup has. Each mount is data, a part of the machine, or excluded by name. Anything else refuses the backup.
+-- Decides what a backup has. Each mount is data, a part of the machine, or excluded by name. Anything else makes the
+-- backup doubtful.
 --
 -- A place is a real path. A restore replaces the places that the application writes or that define it. It only fills in the
 -- others, because other programs can own them.
@@ -24,8 +25,12 @@ end
 local function read_files(rows)
   local kinds = { directory = "folder", ["regular file"] = "file", ["regular empty file"] = "file", missing = "missing",
                   unreadable = "unreadable" }
-  return to_map(rows.path or {}, lib.key_of,
-                function(row) return { path = row[2], kind = kinds[row[3]] or "other", disk = row[4], identity = row[5] } end)
+  local files = {}
+  for _, row in ipairs(rows.path or {}) do
+    files[row[1]] = { path = row[2], kind = kinds[row[3]] or "other", disk = row[4], identity = row[5] }
+    files[lib.join("/", row[1])] = files[lib.join("/", row[1])] or files[row[1]]
+  end
+  return files
 end
 
 -- Returns the path of the volume's data, and whether Docker has chosen it. A volume in memory gives false, and any other nil.
@@ -57,18 +62,20 @@ local function is_excluded(found, names)
   end)
 end
 
+-- A mount without a service is that of a volume or folder that no container uses.
 local function add_mount(found, service, mount)
   local source, is_own = mount.Source, false
   if mount.Type == "volume" then source, is_own = locate_volume(found.volumes[mount.Name]) end
   local file = found.files[source or ""]
   if source == false or file and not mount.Name and is_of_machine(source, file) then return end
-  local key, name = service .. ":" .. mount.Destination, mount.Name or source
-  if mount.Name and lib.is_anonymous(name) then name = key end
-  local entry = { name = name, identity = file and file.identity, is_anonymous = name == key or nil }
+  local name = mount.Name or source
+  local key = service and service .. ":" .. mount.Destination or name
+  if service and mount.Name and lib.is_anonymous(name) then name = key end
+  local entry = { name = name, identity = file and file.identity, is_anonymous = service and name == key or nil }
   local obstacle
   found.empty[mount.Name or source] = mount.Name ~= nil or (file or {}).kind == "folder" or nil
-  found.mounts[key] = found.mounts[key] or entry
-  if is_excluded(found, { service, key, name, lib.short_name(found.name, name), file and file.path }) then
+  if service then found.mounts[key] = found.mounts[key] or entry end
+  if is_excluded(found, { service or key, key, name, lib.short_name(found.name, name), file and file.path }) then
     found.lacking[name], entry.is_excluded = "excluded", true
     found.omitted[#found.omitted + 1] = file and file.path
     return
@@ -77,43 +84,54 @@ local function add_mount(found, service, mount)
   elseif not is_own and places.is_shared(file.path, found.root) then
     obstacle = "a folder of the machine"
   elseif file.kind == "missing" or file.kind == "unreadable" then
-    obstacle, found.is_missing = file.kind, true
+    obstacle, found.is_missing = file.kind, found.is_missing or service ~= nil
   elseif string.find(file.path, ".quorate-", 1, true) then
     obstacle = "a copy that quorate has kept"
   end
-  if obstacle and mount.RW then
+  if obstacle and mount.RW and service then
     local remedy = file and obstacle == file.kind and "Run diagnose." or "Move this data, or add " .. name .. " to `exclude`."
-    found.refusal = service .. " writes to " .. name .. ", which is " .. obstacle .. ". " .. remedy
-  elseif obstacle then
+    table.insert(found.doubts, service .. " writes to " .. name .. ", which is " .. obstacle .. ". " .. remedy)
+  end
+  if obstacle then
     found.lacking[name] = obstacle
   else
     local is_of_project = name ~= lib.short_name(found.name, name) or found.project and lib.is_within(file.path, found.project)
     add_place(found, source, file, { volume = is_own and mount.Name, is_written = mount.RW, replace = mount.RW or is_of_project })
+    if not service then found.idle[file.identity] = name end
     found.sources[mount.Name or source], found.empty[mount.Name or source] = file.path, nil
     entry.path = mount.RW and file.kind == "folder" and file.path or nil
   end
 end
 
--- No label names an env_file, so the backup has the whole folder of the project.
-local function add_definitions(found, container)
-  local folder = lib.label(container, "compose.project.working_dir")
-  if not folder then return end
-  local named = (lib.label(container, "compose.project.config_files") or "") .. "," ..
-    (lib.label(container, "compose.project.environment_file") or "") .. "," .. folder .. "/.env"
-  for source in string.gmatch(named, "[^,]+") do
-    local file = found.files[source] or {}
-    if file.kind == "file" then
-      add_place(found, source, file, { replace = true })
-    elseif source ~= folder .. "/.env" then
-      found.lacking[source] = "a Compose file that this machine lacks"
-    end
-  end
-  local file = found.files[folder] or {}
+-- The folder can also have scripts and the context of a build. app.record adds the files that Compose reads.
+local function add_project_folder(found, folder)
+  local file = found.files[folder or ""] or {}
   if file.kind ~= "folder" then return end
   if places.is_shared(file.path, found.root) or string.find(file.path, "^/home/[^/]+$") or is_excluded(found, { file.path }) then
-    found.lacking["the other files in " .. folder] = "such as an env_file"
+    found.lacking["the other files in " .. folder] = "it has only those that Compose reads"
   else
     add_place(found, folder, file, { is_project = true })
+  end
+end
+
+-- A service in a profile, or one that runs with `compose run --rm`, has a volume without a container. Without any container, the
+-- last backup shows the folders.
+local function add_idle_data(found, rows, users)
+  local used = {}
+  for _, user in ipairs(users) do
+    for _, mount in ipairs(user.Mounts) do used[mount.Name or ""] = true end
+  end
+  for _, name in ipairs(lib.column(rows, "own")) do
+    if found.volumes[name] and not used[name] then
+      if not lib.is_anonymous(name) then add_mount(found, nil, { Type = "volume", Name = name, RW = true }) end
+      if not found.sources[name] then found.volumes[name] = nil end -- a restore needs neither it nor its driver
+    end
+  end
+  for _, row in ipairs(users[1] and {} or rows.data or {}) do
+    local file = found.files[row[3]]
+    if file.kind == "folder" and not found.by_path[file.path] and not is_excluded(found, { row[1], row[4], file.path }) then
+      add_place(found, row[3], file, { is_written = true, replace = true })
+    end
   end
 end
 
@@ -150,8 +168,9 @@ end
 function places.choose(users, rows, name, settings)
   local found = { name = name, root = lib.first(rows, "engine"), files = read_files(rows), by_path = {}, mounts = {},
                   volumes = to_map(rows.volume or {}, lib.key_of), sources = {}, links = {}, lacking = {},
-                  omitted = list{}, empty = {} }
-  local folder = users[1] and found.files[lib.label(users[1], "compose.project.working_dir") or ""]
+                  omitted = list{}, empty = {}, doubts = list{}, idle = {} }
+  local named = users[1] and lib.label(users[1], "compose.project.working_dir") or not users[1] and lib.first(rows, "known")
+  local folder = found.files[named or ""]
   found.project = folder and folder.path ~= "/" and folder.path or nil
   found.exclude = resolve_exclusions(found, settings.exclude)
   for _, user in ipairs(users) do
@@ -160,13 +179,47 @@ function places.choose(users, rows, name, settings)
       local has_data = mount.Type ~= "tmpfs" and mount.Type ~= "image" and (mount.Type ~= "volume" or found.volumes[mount.Name])
       if has_data then add_mount(found, user.service, mount) end
     end
-    add_definitions(found, user)
+    add_project_folder(found, lib.label(user, "compose.project.working_dir"))
   end
+  add_project_folder(found, named)
+  add_idle_data(found, rows, users)
   found.skipped = list_skipped(found, (string.gsub(settings.repository or "", "^local:", "")))
   found.paths = write_paths(found)
   found.places = values(filter(found.by_path, function(place) return not find_place_above(found, place.path, "replace") end))
   found.written = values(filter(found.by_path, "is_written"))
   return found
+end
+
+local function find_place(layout, path, key)
+  return (find(layout.places, function(place) return lib.is_within(path, place.path) and place[key] end))
+end
+
+-- Adds a file that Compose reads to the layout of a member's answer. A restore replaces it, unless it lies outside the project,
+-- where other projects can read it. `file`: see compose.walk. → its path, if restic must get this path
+function places.add_definition(layout, file, lacking)
+  local is_skipped = any(layout.skipped, function(path) return lib.is_within(file.path, path) end)
+  local is_saved = find_place(layout, file.path, "path") ~= nil
+  if contains(layout.exclude, file.path) or is_skipped then
+    lacking[file.path] = "excluded"
+    return nil
+  end
+  if file.kind ~= "file" or string.find(file.path, "\t") then
+    lacking[file.path] = not is_saved and "Compose reads it, but it is no plain file" or nil
+    return nil
+  end
+  layout.links[file.source] = file.source ~= file.path and file.path or nil
+  local is_own = file.is_main or layout.project ~= nil and lib.is_within(file.path, layout.project)
+  if find_place(layout, file.path, "replace") or is_saved and not is_own then return nil end
+  layout.places = filter(layout.places, function(place) return place.path ~= file.path end)
+  table.insert(layout.places, { path = file.path, kind = "file", replace = is_own or nil })
+  return not is_saved and file.path or nil
+end
+
+-- Whether the backup lacks a path that a service without a container would mount.
+function places.is_unsaved_data(layout, root, source, path)
+  local is_machine = is_of_machine(source, { path = path }) or places.is_shared(path, root) or lib.is_within(path, "/run")
+  local is_skipped = any(layout.skipped, function(skipped) return lib.is_within(path, skipped) end)
+  return not is_machine and (is_skipped or not find_place(layout, path, "path"))
 end
 
 return places

@@ -1,6 +1,6 @@
 -- Creates the recorded containers of a Compose project. They keep their labels, so `docker compose up` takes them for its own.
 
-local lib, startup = library "app", library "app/startup"
+local definitions, lib, startup = library "app/definitions", library "app", library "app/startup"
 local project = {}
 
 local function is_digest(name) return contains(name, "sha256:") end
@@ -56,13 +56,28 @@ local function describe_host(m, record, container)
   return host
 end
 
--- Docker derives the other MAC addresses from IP addresses, which change.
+-- Before version 28, Docker derives a MAC address from the IP address, which changes. Only a macvlan keeps such an address.
+local function choose_mac(record, endpoint, name)
+  local mac = endpoint.MacAddress or ""
+  local is_derived = string.find(mac, "^02:42:") and (record.networks[name] or {}).Driver ~= "macvlan"
+  return mac ~= "" and not is_derived and mac or nil
+end
+
 local function describe_endpoints(record, container)
   return map(container.NetworkSettings.Networks or {}, function(endpoint, name)
-    return { Aliases = endpoint.Aliases, IPAMConfig = endpoint.IPAMConfig, Links = endpoint.Links,
-             DriverOpts = endpoint.DriverOpts, GwPriority = endpoint.GwPriority,
-             MacAddress = (record.networks[name] or {}).Driver == "macvlan" and endpoint.MacAddress or nil }
+    local aliases = filter(endpoint.Aliases or list{}, function(alias) return alias ~= string.sub(container.Id, 1, 12) end)
+    return { Aliases = aliases, IPAMConfig = endpoint.IPAMConfig, Links = endpoint.Links,
+             DriverOpts = endpoint.DriverOpts, GwPriority = endpoint.GwPriority, MacAddress = choose_mac(record, endpoint, name) }
   end)
+end
+
+-- API 1.44 has moved the MAC address to the network, and Docker Engine 29 refuses the old field
+-- (https://docs.docker.com/reference/api/engine/version-history/).
+local function place_mac(m, body, endpoint)
+  local mac = (body.MacAddress or "") ~= "" and body.MacAddress or endpoint and endpoint.MacAddress
+  local is_old = tonumber(string.match(m.info.ServerVersion, "^%d+") or 99) < 25
+  body.MacAddress = is_old and mac or nil
+  if endpoint then endpoint.MacAddress = mac end
 end
 
 -- Before API 1.44, a new container can have only one network.
@@ -75,6 +90,7 @@ local function create(m, record, container, notes)
   if lib.label(container, "compose.image") == container.Image then
     body.Labels["com.docker.compose.image"] = record.images[container.Image]
   end
+  place_mac(m, body, endpoints[first])
   body.NetworkingConfig = { EndpointsConfig = { [first] = endpoints[first] } }
   m:post("/containers/create?name=" .. name, body, "create the container " .. name)
   for network, endpoint in pairs(endpoints) do
@@ -82,6 +98,7 @@ local function create(m, record, container, notes)
       m:post("/networks/" .. network .. "/connect", { Container = name, EndpointConfig = endpoint }, "connect " .. name)
     end
   end
+  definitions.insert_copied(m, container, name)
 end
 
 -- Returns sentences for the operator. If no container has started, an earlier attempt can have ended before their networks.

@@ -84,15 +84,25 @@ local function await(s, services, runs_checks)
   end
 end
 
+-- The IDs or names of the containers whose namespaces or volumes this one uses. Compose 1 has no label for the order.
+local function list_shared(container)
+  local host = container.HostConfig
+  local shared = map(host.VolumesFrom or list{}, function(entry) return string.match(entry, "^[^:]*") end)
+  for _, key in ipairs { "NetworkMode", "PidMode", "IpcMode" } do
+    shared[#shared + 1] = string.match(host[key] or "", "^container:(.+)")
+  end
+  return shared
+end
+
 -- Each container comes after those that it needs. One with the Docker socket can replace images, so it starts as late as it can.
 function startup.order(containers)
   local ordered, visited = list{}, {}
   local function visit(container)
     if visited[container.Id] then return end
     visited[container.Id] = true
-    local needs, owner = lib.read_needs(container), lib.find_network_owner(container, containers)
+    local needs, shared = lib.read_needs(container), list_shared(container)
     for _, other in ipairs(containers) do
-      if needs[other.service] or other == owner then visit(other) end
+      if needs[other.service] or contains(shared, other.Id) or contains(shared, lib.name_of(other)) then visit(other) end
     end
     ordered[#ordered + 1] = container
   end

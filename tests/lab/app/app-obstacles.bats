@@ -12,15 +12,18 @@ load ../crash
 	order node1 5
 	back_up
 	on node1 "mv $folder/uploads $folder/moved"
-	refuses complete app/backup
-	names_not refusal "Move this data"
+	doubts "$folder/uploads"
+	names_not "$screen" "Move this data"
 	on node1 "mv $folder/moved $folder/uploads"
 	compose node1 down
 	ends 1 'repair --yes' 'compose up' "$folder"
 	refuses data-is-lost app/restore
+	doubts
+	refuses backup app/restore --input "backup=$(find_newest doubtful)"
+	same 5 ask_restic dump --tag doubtful latest "$folder/uploads/5"
 	compose node1 down -v
 	compose node1 up -d
-	refuses same-data app/backup
+	doubts shop_data exclude accept_new app/restore
 	ends 5 'repair --yes' shop_data
 	follow_to 0
 	is_whole node1 5
@@ -32,7 +35,7 @@ load ../crash
 	sed -i "/^  node2/d; s|ssh: -F ssh_config node1|$engine|" "$QUORATE_LAB/site.yaml"
 	ends 0 diagnose
 	names_not "$screen" Swarm backups
-	same 2 eval 'ask_restic snapshots --json | jq length'
+	same 2 count_backups
 }
 
 @test "a restore whose application does not work goes back, and its retry keeps the former data" {
@@ -82,7 +85,7 @@ load ../crash
 	END
 	in_web node1 "sh -c 'for f in bound linked anonymous; do echo \$f >/\$f/file; done; chown 999 /bound'"
 	order node1 5
-	refuses complete app/backup
+	doubts /etc exclude
 	use_site node1 'exclude: [/etc, /var/tmp/media]'
 	back_up /var/tmp/disk
 	ends 0 'run app/test-restore --yes' updater

@@ -55,7 +55,7 @@ load app
 	# With its own site and journal, the old machine knows nothing of the restore.
 	use_site node1
 	sed -i s/journal.db/own.db/ "$QUORATE_LAB/site.yaml"
-	refuses same-data app/backup
+	doubts accept_new
 	# The advice keeps each container, and outlasts a boot.
 	objects=$(docker_on node1 ps -aq)
 	on node1 "$stop"

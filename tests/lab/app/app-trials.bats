@@ -71,7 +71,7 @@ choose() { local words=("${@:2}"); echo "${words[($(roll "$1" 99) + round) % ${#
 	is_whole node1 2
 	same 0 count_backups
 	back_up
-	same 1 eval 'ask_restic snapshots --json | jq length'
+	same 'doubtful verified' eval "ask_restic snapshots --json | jq -r '.[].tags[]' | grep -v = | xargs"
 }
 
 @test "after a kill or a power cut in a backup or a test, the shop runs, and the next run from cron works" {

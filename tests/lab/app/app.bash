@@ -29,18 +29,29 @@ ends() {
 	exits "$screen" "$1" && names "$screen" "${@:3}"
 }
 back_up() { ends 0 'run app/backup --yes' "$@"; }
+find_newest() { ask_restic snapshots --no-lock --json --tag "$1" | jq -r '.[-1].short_id'; }
+
+# doubts [WORD...]: the backup fails, and saves a doubtful snapshot.
+doubts() {
+	local backups
+	backups=$(count_backups)
+	ends 11 'run app/backup --yes' "$@"
+	names "$screen" "backup=$(find_newest doubtful)"
+	same "$backups" count_backups
+}
 
 # Prints the first command that gives a decision, without the program and the site.
 find_next() {
 	said "$screen" | sed -e ':more' -e '/\\$/ { N; s/\\\n */ /; b more' -e '}' |
-		grep -m 1 -oP 'quorate \K(repair|resume|run) .*--(approve|done|attest|discard) .*' | sed 's/ --site [^ ]*//'
+		grep -m 1 -oP 'quorate \K(repair|resume|run) .*--(approve|done|attest|discard) .*' | sed 's/ --site [^ ]*//' | grep .
 }
+find_manual_step() { said "$screen" | grep -m 1 -oP -- '--done \S+' | sed 's/.*/resume last & --yes/'; }
 
 # follow_to STATUS: types the printed commands while quorate asks for a decision.
 follow_to() {
 	local line
 	for _ in 1 2 3 4; do
-		[[ $(status_of "$screen") = 5 ]] && line=$(find_next) && [[ $line ]] || break
+		[[ $(status_of "$screen") = 5 ]] && line=$(find_next || find_manual_step) && [[ $line ]] || break
 		ends "$1" "$line" >/dev/null || true
 	done
 	exits "$screen" "$1"

@@ -35,7 +35,7 @@ serve_repository() {
 	local address=10.99.$QUORATE_LAB_NET.254:8000
 	rclone --config /dev/null serve restic --addr "$address" "${@:2}" "$QUORATE_LAB/repository" </dev/null >/dev/null 2>&1 3>&- &
 	echo $! >"$1"
-	curl -fso /dev/null --noproxy '*' --retry 30 --retry-delay 1 --retry-connrefused "http://$address/config"
+	curl -so /dev/null --noproxy '*' --retry 30 --retry-delay 1 --retry-connrefused "http://$address/config"
 	repository=rest:http://$address/
 }
 

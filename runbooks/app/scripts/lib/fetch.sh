@@ -31,6 +31,7 @@ print_fetched() { echo "Fetched $(du -sm data/tree | cut -f 1) of $((KIB / 1024)
 load_images() {
   docker images -aq --no-trunc >present
   for file in quorate/images/*.tar; do
+    [ -e "$file" ] || continue
     old=sha256:$(basename "$file" .tar)
     new=$(docker load -qi "$file" </dev/null | grep -oE 'sha256:[0-9a-f]{64}') || fail "Docker cannot load the image $old"
     grep -qxF "$new" present || echo "$new" >>loaded

@@ -1,18 +1,13 @@
 # shellcheck shell=sh
 # Removes what a run has created for its own work. The working folder is `work`.
 . ./machine.sh # include
-
-end_pause() {
-  [ -e paused ] || return 0
-  docker ps -q --no-trunc -f status=paused >still-paused
-  grep -xFf paused still-paused | xargs -r docker unpause >/dev/null
-  rm -f paused
-}
+. ./pause.sh # include
 
 remove_side_copy() {
   containers=$(docker ps -aq -f "label=quorate.side=$APP-$PURPOSE")
   echo "$containers" | xargs -r docker rm -fv >/dev/null
-  docker network ls -q -f "label=quorate.side=$APP-$PURPOSE" | xargs -r docker network rm >/dev/null
+  networks=$(docker network ls -q -f "label=quorate.side=$APP-$PURPOSE")
+  echo "$networks" | xargs -r docker network rm >/dev/null
   rm -rf data/side
 }
 
@@ -25,7 +20,7 @@ remove_fetched() {
 
 # The fetched backup of a restore stays for its next attempt.
 remove_leftovers() {
-  end_pause
+  if [ "$PURPOSE" = backup ] || is_pause_overdue; then end_pause || fail "Docker does not end the pause of a backup"; fi
   [ "$PURPOSE" = backup ] || remove_side_copy
   [ "$PURPOSE" = restore ] || remove_fetched
 }

@@ -34,15 +34,23 @@ enter_work() {
   cd "$work" || exit
 }
 
-exists() { [ -e "$1" ] || [ -L "$1" ]; }
 find_existing() ( path=$1; until [ -d "$path" ]; do path=$(dirname "$path"); done; printf '%s\n' "$path" )
 read_free_kib() { set -- "$(stat -f -c '%a * %S' "$1")"; echo $(($1 / 1024)); }
 
-# copy_owner FROM TO: tar also copies the ACLs of a folder, and nothing inside it.
+# copy_owner FROM TO: tar also copies the ACLs and attributes of a folder, and nothing inside it.
 copy_owner() {
-  tar -C "$1" --acls --no-recursion --numeric-owner -cf "$work/owner.tar" .
-  tar -C "$2" --acls --numeric-owner -xpf "$work/owner.tar"
+  tar -C "$1" --acls --xattrs --no-recursion --numeric-owner -cf "$work/owner.tar" .
+  tar -C "$2" --acls --xattrs --numeric-owner -xpf "$work/owner.tar"
 }
+
+# create_parents PATH: with the owners and modes of the fetched backup.
+create_parents() (
+  parent=$(dirname "$1")
+  [ ! -d "$parent" ] || exit 0
+  create_parents "$parent"
+  mkdir -m 755 "$parent"
+  [ ! -d "data/tree$parent" ] || copy_owner "data/tree$parent" "$parent"
+)
 
 # A folder that was created anew has another inode or time of birth. These file systems can choose new inodes at each mount.
 read_identity() {

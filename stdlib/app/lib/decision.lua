@@ -1,0 +1,55 @@
+-- Decides once what a restore does with each path, and names what will stay different. lib/decide.sh looks at the files.
+
+local lib, text = library "app", library "common/text"
+local script = library "app/listing.sh" .. library "app/decide.sh"
+local decision = {}
+
+local function list_orders(layout)
+  local rows = map(layout.places, function(place)
+    if place.replace then return { "replace", place.path, place.target, place.volume or "-" } end
+    return { place.is_project and "project" or "shared", place.path, place.target }
+  end)
+  return concat(rows, map(layout.skipped, function(path) return { "skip", path } end))
+end
+
+-- The rows for scripts/stage.sh. A place inside an empty one comes with it.
+local function list_work(layout, replaced)
+  local function find_outer(path)
+    return (find(replaced, function(row) return row[1] ~= path and lib.is_within(path, row[1]) end))
+  end
+  local rows = map(filter(replaced, function(row) return not find_outer(row[1]) end), function(row)
+    return concat("replace", row)
+  end)
+  for link, path in pairs(layout.links) do rows[#rows + 1] = { "link", link, path } end
+  for _, path in ipairs(layout.skipped) do
+    local outer = find(layout.places, function(place) return place.replace and lib.is_within(path, place.path) end)
+    rows[#rows + 1] = outer and { "carry", outer.target .. string.sub(path, #outer.path + 1) }
+  end
+  return rows
+end
+
+local function describe_lacks(layout, rows)
+  local sentences, mounted = list{}, values(layout.sources)
+  for _, place in ipairs(filter(layout.places, function(one) return contains(mounted, one.path) end)) do
+    local files = sum(filter(rows, function(row) return row[1] == place.path end), function(row) return row[3] end)
+    sentences[#sentences + 1] = files > 0 and (place.volume and "The volume " .. place.volume or place.target) .. " lacks " ..
+      files .. text.plural(files, " file", " files") .. " of the backup, and a container reads it. It stays as it is, because " ..
+      "other programs can use it. To get the backup there, move its files to another folder, and start a new run. " or nil
+  end
+  return table.concat(sentences)
+end
+
+-- The places of the layout need their `target`. → a sentence about what stays different or nil, and a question or ""
+function decision.make(m, layout)
+  m:write(m.work .. "/orders", lib.write_rows(list_orders(layout)))
+  local rows = lib.read_rows(m:run_script(script, m.work))
+  m:write(m.work .. "/places", lib.write_rows(list_work(layout, rows.replace or list{})))
+  local volumes = to_map(layout.places, "target", "volume")
+  local different = map(unique(lib.column(rows, "differs")), function(path)
+    return volumes[path] and "the volume " .. volumes[path] or lib.printable(path)
+  end)
+  return different[1] and "These paths stay as they are, and differ from the backup: " .. table.concat(different, ", "),
+    describe_lacks(layout, rows.lacks or list{})
+end
+
+return decision

@@ -1,0 +1,147 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2154,SC2016
+# No night is without a backup, and no backup leaves production down.
+
+bats_require_minimum_version 1.5.0
+load ../scenario
+load app
+load ../crash
+
+# wrap_restic: the input runs before each call of restic on node1. The last pass of a backup has run= in its arguments.
+wrap_restic() {
+	{ echo '#!/bin/sh'; cat; echo 'exec /usr/bin/restic "$@"'; } | on node1 'install /dev/stdin /usr/local/sbin/restic'
+}
+state_of() { docker_on node1 inspect -f '{{.State.Status}}' "$1"; }
+
+# use_small_disk MEGABYTES: for the data of Docker on node1.
+use_small_disk() {
+	"$lab" stop node1
+	on node1 "truncate -s ${1}M /var/tmp/disk && mkfs.ext4 -q -m 0 /var/tmp/disk &&
+		mount -o loop /var/tmp/disk $QUORATE_LAB/node1/data"
+	"$lab" start node1
+}
+
+@test "a doubtful snapshot has the later writes, and a restore takes it only by its ID" {
+	start_shop node1 <<<'services: { cache: { image: shop, command: sleep 3600, init: true } }'
+	order node1 2
+	back_up
+	compose node1 down
+	compose node1 up -d
+	await_shop node1
+	order node1 2
+	doubts cache:/data exclude
+	doubts
+	doubtful=$(find_newest doubtful)
+	ends 1 'check --live' "$doubtful"
+	lose node1
+	use_site 'node1, node2'
+	ends 5 'plan app/restore' "$(find_newest verified)" "backup=$doubtful"
+	ends 0 "run app/restore --yes --attest node1 --discard node1 --input backup=$doubtful" DOUBTFUL
+	is_whole node2 4
+	back_up
+}
+
+@test "a stopped project gets a backup that starts, and a removed service is no fault" {
+	start_shop node1 <<<'services: { adminer: { image: lab/sleep, volumes: ["notes:/notes"] } }
+volumes: { notes: {} }'
+	order node1 2
+	compose node1 stop
+	back_up
+	same exited state_of shop-web-1
+	ends 0 'run app/test-restore --yes' restore_check
+	compose node1 start
+	on node1 'docker rm -f shop-adminer-1'
+	ends 1 'repair --yes' adminer
+	names_not "$screen" --discard
+	on node1 "rm $folder/compose.override.yaml; echo 'services: {}' >$folder/compose.override.yaml"
+	ends 0 diagnose
+	back_up shop_notes
+	ends 0 diagnose
+}
+
+@test "the first backup of a stopped project without restart policies comes back running" {
+	start_shop node1 <<<'services: { web: { restart: "no" } }'
+	order node1 2
+	compose node1 stop
+	back_up
+	ends 0 'run app/restore --yes --discard node1' web
+	is_whole node1 2
+}
+
+@test "a backup removes a stale lock, and waits for a live one" {
+	start_plain_shop node1
+	order node1 2
+	# `check` locks the repository for itself, and then waits for this pipe.
+	pipe=$repository/index/$(printf %064d 1)
+	mkfifo "$pipe"
+	on node1 "RESTIC_PASSWORD=$RESTIC_PASSWORD setsid sh -c 'echo \$\$ >/run/holder
+		exec restic --no-cache -r $repository check' </dev/null >/dev/null 2>&1 &"
+	until_ 30 same 1 count ls "$repository/locks"
+	on node1 'kill -STOP $(cat /run/holder)'
+	rm "$pipe"
+	quorate_start waiting run app/backup --yes
+	once waiting 120 says waiting 'Waiting for another program'
+	same running state_of shop-web-1
+	on node1 'kill -9 $(cat /run/holder)'
+	quorate_end waiting
+	exits waiting 0
+	same 1 count_backups
+}
+
+@test "a full disk ends no pause for good, and a local copy without room gives way" {
+	use_small_disk 200
+	serve_repository "$BATS_FILE_TMPDIR/server.pid"
+	use_site node1
+	start_plain_shop node1
+	order node1 2
+	data=$QUORATE_LAB/node1/data
+	wrap_restic <<<"case \$* in backup*draft*) [ -e $data/log ] || { fallocate -l 160M $data/log; sleep 1; } ;; esac"
+	back_up 'does not fit'
+	on node1 "test ! -e $data/quorate/shop/staging && rm $data/log"
+	wrap_restic <<<"case \$* in backup*run=*) cat /dev/zero >$data/log; sleep 1; cat /dev/zero >>$data/log; exit 1 ;; esac"
+	ends 1 'run app/backup --yes'
+	same running state_of shop-web-1
+	on node1 "rm $data/log /usr/local/sbin/restic"
+	back_up
+}
+
+@test "a pause that has outlived its timer is named, and ended by the next run" {
+	start_plain_shop node1
+	order node1 2
+	back_up
+	paused=$QUORATE_LAB/node1/data/quorate/shop/backup/paused
+	docker_on node1 pause shop-web-1
+	docker_on node1 inspect -f '{{.Id}}' shop-web-1 >"$paused"
+	ends 1 diagnose 'a backup of quorate'
+	ends 0 'run app/test-restore --yes'
+	same running state_of shop-web-1
+}
+
+@test "the wait lasts until the next health check, and a container that stays unhealthy fails the run" {
+	start_shop node1 <<<'services: { web: { healthcheck:
+      { test: test ! -e /tmp/broken, interval: 4s, timeout: 1s, retries: 2 } } }'
+	until_ 30 same healthy docker_on node1 inspect -f '{{.State.Health.Status}}' shop-web-1
+	order node1 2
+	back_up
+	says "$screen" 'waited for up to ([4-9]|1[0-9])\.'
+	wrap_restic <<<'case $* in backup*run=*) touch /proc/$(docker inspect -f {{.State.Pid}} shop-web-1)/root/tmp/broken ;; esac'
+	ends 11 'run app/backup --yes' web unhealthy
+	same 2 count_backups
+}
+
+@test "no password is an argument, and a comment can follow a quoted value" {
+	serve_repository "$BATS_FILE_TMPDIR/server.pid" --user ann --pass the-key-of-the-storage
+	use_site node1
+	start_plain_shop node1
+	order node1 2
+	echo "RESTIC_REPOSITORY=${repository/\/\////ann:the-key-of-the-storage@}" >"$QUORATE_LAB/login"
+	{ cat "$QUORATE_LAB/login"; echo "RESTIC_PASSWORD=$RESTIC_PASSWORD # of 2024"; } >"$QUORATE_LAB/restic.env"
+	ends 4 'run app/backup --yes' 'wrong password' RESTIC_PASSWORD quotes
+	{ cat "$QUORATE_LAB/login"; echo "RESTIC_PASSWORD='$RESTIC_PASSWORD' # of 2024"; } >"$QUORATE_LAB/restic.env"
+	on node1 "setsid strace -f -qq -s 9999 -e trace=execve -o /var/tmp/trace -p \$(pgrep -o sshd) \
+		</dev/null >/dev/null 2>&1 &"
+	wrap_restic <<<'case $1 in init) exit 1 ;; esac' # so the passes write to the URL
+	back_up
+	grep -q '"restic", "backup"' "$QUORATE_LAB/node1/tmp/trace"
+	run -1 grep -E "the-key-of-the-storage|$RESTIC_PASSWORD" "$QUORATE_LAB/node1/tmp/trace"
+}
