@@ -569,9 +569,9 @@ cases:
     set: { swarm.engines.node4.local_state: pending }
     expect: { exit: 0 }
 
-  - name: a failed look at the volumes does not fail the restore
+  - name: the look at the volumes comes last
     fail: { volumes: failed }
-    expect: { exit: 0, order: [volumes] }
+    expect: { exit: 1, order: [recover.agreed, volumes] }
 
   - name: a worker of a third swarm is remaining work
     happen:

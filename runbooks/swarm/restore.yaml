@@ -311,17 +311,16 @@ steps:
     uses: swarm.until_overlay_joined
     on_failure: continue
 
-  - id: volumes
-    uses: swarm.name_new_volumes
-    with: { node: "${{ inputs.node }}", root: "${{ steps.stop.outputs.root }}" }
-    on_failure: continue
-
   - id: containers
     title: Revive ${{ swarm.describe_containers(vars.containers) }}, if down or disconnected
     if: count(vars.containers) > 0
     uses: swarm.restore_containers
     with: { before: "${{ vars.containers }}" }
     on_failure: continue
+
+  - id: volumes
+    uses: swarm.name_new_volumes
+    with: { node: "${{ inputs.node }}", root: "${{ steps.stop.outputs.root }}" }
 
 postconditions:
   - id: no-problem
