@@ -1,6 +1,44 @@
-set:
-  app.members.node1.value: { root: /var/lib/docker, runs: true, paths: "", layout: {} }
+# The answer of node1 is that of scripts/state.sh for a stack on Docker Engine 28.5.2.
+world:
+  nodes: { node1: { address: 192.0.2.1, groups: [app] } }
+  state: {}
 mock:
+  state.app[node1]:
+    stdout: "{\"rows\": \"\
+      Y29udGFpbmVyCXsiSWQiOiAiOTE1MjczMzBkZmZjOTEwNDJjYjQ5NjRmYTE2ZDY5YjllZTg3MDk4NzY0OWNhMTRk\
+      OTU3YzZlZmY5OWJjYTQzOSIsICJOYW1lIjogIi9zaG9wX3dlYi4xLm95cG8wYnNhZ2QwdWtnaHFtZ213dzQ3bjki\
+      LCAiTW91bnRzIjogW3siVHlwZSI6InZvbHVtZSIsIk5hbWUiOiJzaG9wX2RhdGEiLCJTb3VyY2UiOiIvdmFyL2xp\
+      Yi9kb2NrZXIvdm9sdW1lcy9zaG9wX2RhdGEvX2RhdGEiLCJEZXN0aW5hdGlvbiI6Ii9kYXRhIiwiRHJpdmVyIjoi\
+      bG9jYWwiLCJNb2RlIjoieiIsIlJXIjp0cnVlLCJQcm9wYWdhdGlvbiI6IiJ9XSwgIlN0YXRlIjogeyJTdGF0dXMi\
+      OiAicnVubmluZyIsICJFeGl0Q29kZSI6IDAsICJPT01LaWxsZWQiOiBmYWxzZX0sICJIb3N0Q29uZmlnIjogeyJS\
+      ZXN0YXJ0UG9saWN5IjogeyJOYW1lIjoibm8iLCJNYXhpbXVtUmV0cnlDb3VudCI6MH0sICJOZXR3b3JrTW9kZSI6\
+      ICJicmlkZ2UifSwgIkNvbmZpZyI6IHsiTGFiZWxzIjogeyAiY29tLmRvY2tlci5zdGFjay5uYW1lc3BhY2UiOiAi\
+      c2hvcCIsICJjb20uZG9ja2VyLnN3YXJtLm5vZGUuaWQiOiAibnp1Znp1N2hpaDlxczNrcXFzd2s4cjZ0YiIsICJj\
+      b20uZG9ja2VyLnN3YXJtLnNlcnZpY2UuaWQiOiAieGh6ODE0OTRnYTR2YXp2MWc2c29hN3Q2diIsICJjb20uZG9j\
+      a2VyLnN3YXJtLnNlcnZpY2UubmFtZSI6ICJzaG9wX3dlYiIsICJjb20uZG9ja2VyLnN3YXJtLnRhc2siOiAiIiwg\
+      ImNvbS5kb2NrZXIuc3dhcm0udGFzay5pZCI6ICJveXBvMGJzYWdkMHVrZ2hxbWdtd3c0N245IiwgImNvbS5kb2Nr\
+      ZXIuc3dhcm0udGFzay5uYW1lIjogInNob3Bfd2ViLjEub3lwbzBic2FnZDB1a2docW1nbXd3NDduOSIsICIiOiAi\
+      In19fQp1c2VzCXNob3BfZGF0YQpzZXJ2aWNlCXNob3Bfd2ViCXsiUmVwbGljYXRlZCI6eyJSZXBsaWNhcyI6MX19\
+      CWFueQptb3VudAlzaG9wX3dlYgl2b2x1bWUJc2hvcF9kYXRhCS9kYXRhCWZhbHNlCnVzZXMJc2hvcF9kYXRhCnRh\
+      c2sJbnp1Znp1N2hpaDlxczNrcXFzd2s4cjZ0YgkKb3duCXNob3BfZGF0YQpvd24Jc2hvcF9sZWRnZXIKb3duCXNo\
+      b3BfbWFyaWFkYgpvd24Jc2hvcF9wb3N0Z3Jlcwp2b2x1bWUJc2hvcF9kYXRhCWxvY2FsCS92YXIvbGliL2RvY2tl\
+      ci92b2x1bWVzL3Nob3BfZGF0YS9fZGF0YQkJCm5lZWRzCS92YXIvbGliL2RvY2tlci92b2x1bWVzL3Nob3BfZGF0\
+      YS9fZGF0YQp2b2x1bWUJc2hvcF9sZWRnZXIJbG9jYWwJL3Zhci9saWIvZG9ja2VyL3ZvbHVtZXMvc2hvcF9sZWRn\
+      ZXIvX2RhdGEJCQpuZWVkcwkvdmFyL2xpYi9kb2NrZXIvdm9sdW1lcy9zaG9wX2xlZGdlci9fZGF0YQp2b2x1bWUJ\
+      c2hvcF9tYXJpYWRiCWxvY2FsCS92YXIvbGliL2RvY2tlci92b2x1bWVzL3Nob3BfbWFyaWFkYi9fZGF0YQkJCm5l\
+      ZWRzCS92YXIvbGliL2RvY2tlci92b2x1bWVzL3Nob3BfbWFyaWFkYi9fZGF0YQp2b2x1bWUJc2hvcF9wb3N0Z3Jl\
+      cwlsb2NhbAkvdmFyL2xpYi9kb2NrZXIvdm9sdW1lcy9zaG9wX3Bvc3RncmVzL19kYXRhCQkKbmVlZHMJL3Zhci9s\
+      aWIvZG9ja2VyL3ZvbHVtZXMvc2hvcF9wb3N0Z3Jlcy9fZGF0YQoKcGF0aAkvdmFyL2xpYi9kb2NrZXIJL3Zhci9s\
+      aWIvZG9ja2VyCWRpcmVjdG9yeQkvCTEzNDQ4MTcuMTc5OTA5Mjc3NwpwYXRoCS92YXIvbGliL2RvY2tlci92b2x1\
+      bWVzL3Nob3BfZGF0YS9fZGF0YQkvdmFyL2xpYi9kb2NrZXIvdm9sdW1lcy9zaG9wX2RhdGEvX2RhdGEJZGlyZWN0\
+      b3J5CS8JMTM1MTcxOS4xNzk5MDkyODA4CnBhdGgJL3Zhci9saWIvZG9ja2VyL3ZvbHVtZXMvc2hvcF9sZWRnZXIv\
+      X2RhdGEJL3Zhci9saWIvZG9ja2VyL3ZvbHVtZXMvc2hvcF9sZWRnZXIvX2RhdGEJZGlyZWN0b3J5CS8JMTM1MjUx\
+      Ny4xNzk5MDkyNzg0CnBhdGgJL3Zhci9saWIvZG9ja2VyL3ZvbHVtZXMvc2hvcF9tYXJpYWRiL19kYXRhCS92YXIv\
+      bGliL2RvY2tlci92b2x1bWVzL3Nob3BfbWFyaWFkYi9fZGF0YQlkaXJlY3RvcnkJLwkxMzUxNzc4LjE3OTkwOTI4\
+      MDgKcGF0aAkvdmFyL2xpYi9kb2NrZXIvdm9sdW1lcy9zaG9wX3Bvc3RncmVzL19kYXRhCS92YXIvbGliL2RvY2tl\
+      ci92b2x1bWVzL3Nob3BfcG9zdGdyZXMvX2RhdGEJZGlyZWN0b3J5CS8JMTM1MTc0OS4xNzk5MDkyODA4CmVuZ2lu\
+      ZQkvdmFyL2xpYi9kb2NrZXIJdHJ1ZQluenVmenU3aGloOXFzM2txcXN3azhyNnRiCg==\
+      \"}"
   state.app_room: { stdout: "size\t2048\t/srv/uploads\nspare\t9000\t\n" }
 cases:
   - name: the record comes before the copy
@@ -9,7 +47,7 @@ cases:
     fail_each: [backup.claim, backup.record, backup.copy, backup.tidy]
     expect: { exit: 1, order: [backup.tidy] }
   - name: a machine without containers and data gets no backup
-    set: { app.members.node1.role: down }
+    set: { app.members.node1.role: down, app.members.node1.value.has_files: false }
     expect: { verdict: refused, check: runs, message: no running container }
   - name: a stopped application gets a backup
     set: { app.members.node1.role: down, app.members.node1.value.has_files: true }
