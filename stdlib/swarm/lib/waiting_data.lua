@@ -38,8 +38,8 @@ local verdicts = { missing = "%s missing", no_folder = "%s missing", empty = "%s
 local function describe_lack(s, name, service_name)
   local missing, e = lib.find_missing(s, name, s.services[service_name]), s.engines[name] or {}
   if #missing == 0 then
-    return "Data was missing on " .. name .. " at its join, and quorate cannot tell whether that of " .. service_name .. " (" ..
-      text.names(s.services[service_name].volumes or list{}) .. ") is right"
+    return "Data was missing on " .. name .. " at its join. quorate cannot check the present data of " .. service_name .. " (" ..
+      text.names(s.services[service_name].volumes or list{}) .. ")"
   end
   local function reason(volume) return (e.lacks or {})[volume] or seen(e, "volumes") and "missing" or "unknown" end
   local function is_folder(volume) return string.sub(volume, 1, 1) == "/" end
