@@ -25,10 +25,10 @@ list_link_lacks() {
 }
 
 measure() {
-  { cat paths definitions; print_row path "$work/quorate"; } | measure_paths >sizes
+  { cat paths; print_row path "$work/quorate"; } | measure_paths >sizes
   cat summary lacks sizes >quorate/contents
   mv sizes "$home/sizes"
-  cp paths "$home/measured"
+  cp planned "$home/measured"
   kib=$(add_sizes quorate/contents)
 }
 
@@ -237,7 +237,7 @@ trap 'exit 1' HUP INT TERM
 end_pause
 repository=$RESTIC_REPOSITORY verdict=$(cat verdict) was_unfinished=$([ ! -e unfinished ] || echo true)
 no_scan=$(restic backup --help | grep -oe --no-scan || true) # the scan only counts the files for the progress
-cat paths definitions | sed -n "s/^path$tab//p" >included
+sed -n "s/^path$tab//p" paths >included
 list_excluded | sed 's/\$/$$/g' >excluded
 : >unfinished
 { save_images; list_link_lacks; } >lacks

@@ -78,6 +78,8 @@ local function list_orders(record, origins, files)
     return any(container.Mounts, function(mount) return mount.RW and layout.sources[mount.Name or mount.Source] ~= nil end)
   end)
   files.writers, files.patience, files.written = map(writers, "Id"), list_patience(record.containers), keys(layout.written)
+  -- A site can have a copy of the backup of 0.8.0, whose script reads these.
+  files.images, files.healthy = unique(map(record.containers, "Image")), map(files.patience, function(row) return row[1] end)
   files.known, files.origin = lib.list_known(layout, record, origins), take(origins, 1)
   files.expected = concat(layout.ids, values(map(layout.written, function(identity, path) return identity .. " " .. path end)))
   return concat(table.unpack(values(map(files, function(rows, name) return list{ name, lib.write_rows(rows) } end))))
@@ -129,10 +131,11 @@ return action(machine.declare {
     for _, name in ipairs(layout.volumes) do record.volumes[name] = get_present(m, "/volumes/" .. name) end
     local lacking = concat(list_lacking(m, member, containers), lib.list_reasons(defined.lacking), unsaved)
     local orders = list_orders(record, list{ member.origins[1] or ctx.run.id, with.follows }, {
-      ["image-users"] = image_users, definitions = map(defined.paths, function(path) return { "path", path } end),
-      summary = write_summary(m, record, lacking, with.doubt), verdict = list{ with.doubt and "doubtful" or "verified" } })
+      ["image-users"] = image_users, summary = write_summary(m, record, lacking, with.doubt),
+      verdict = list{ with.doubt and "doubtful" or "verified" } })
+    local paths = member.paths .. lib.write_rows(map(defined.paths, function(path) return { "path", path } end))
     m:write(m.work .. "/quorate/record.json", json.encode(record, { indent = true }))
     m:run_script([[cd "$1"; shift; while [ $# != 0 ]; do printf %s "$2" >"$1"; shift 2; done]],
-                 m.work, "paths", member.paths, orders)
+                 m.work, "planned", member.paths, "paths", paths, orders)
   end,
 })
