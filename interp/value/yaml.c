@@ -65,7 +65,7 @@ static const struct val *with_own_tag(struct reader *r, const char *tag, const s
     if (!tag)
         return v;
     struct val *map = val_map_new(r->arena);
-    val_map_set(r->arena, map, tag, v);
+    val_map_set(r->arena, map, tag, val_is_null(v) ? val_bool(r->arena, false) : v); /* Lua does not list a key with null */
     return map;
 }
 

@@ -68,11 +68,12 @@ faults:
       If the data was only moved, put it back. If it is lost, restore the backup. To go on without
       it, run app/backup with --input accept_new=true.
   - if: value.runs and value.has_sound_data
-    message: a service does not work, and a restore would not help
+    message: a service does not work, and the last backup would not help
     causes: It is paused, has no container, or has already failed at the time of the last backup.
     remedy: >-
-      Remove the cause that its log names, or deploy the application again. If you have removed the
-      service for good, run app/backup with --input accept_new=true.
+      Remove the cause that its log names, or deploy the application again. If its data was damaged
+      before the last backup, run app/restore with --input backup=ID of an earlier one. If you have
+      removed the service for good, run app/backup with --input accept_new=true.
   - if: value.runs and value.failing
     message: a service does not work
     repair: app/restore

@@ -123,16 +123,21 @@ local function describe_reasons(reasons)
   return phrases[1] and text.names(phrases)
 end
 
--- What app.record and app.finish need. Each task of a stack gets new anonymous volumes, so these prove nothing.
+-- What app.record and app.finish need. Each task of a stack gets new anonymous volumes, so these prove nothing. The volume of a
+-- service that has lost its container must stay the same, too.
 local function describe_layout(found, containers, is_stack)
-  local data = list{}
+  local data, idle_data = copy(found.exclusions), list{}
+  for _, row in ipairs(found.rows.data or {}) do
+    idle_data[#idle_data + 1] = found.idle[row[2]] and not found.mounts[row[1]] and concat("data", row) or nil
+  end
   for key, mount in pairs(found.mounts) do
     local is_lasting = mount.path and not (is_stack and mount.is_anonymous)
     data[#data + 1] = is_lasting and list{ "data", key, mount.identity, mount.path, mount.name } or nil
   end
   return { places = found.places, sources = found.sources, links = found.links, skipped = found.skipped, data = data,
            project = found.project, written = to_map(found.written, "path", "identity"), ids = map(containers, "Id"),
-           volumes = keys(found.volumes), empty = found.empty, exclude = found.exclude }
+           volumes = keys(found.volumes), empty = found.empty, exclude = found.exclude, omitted = found.omitted,
+           idle_data = idle_data }
 end
 
 local function add_advice(member, project, is_stack, folder)
@@ -162,7 +167,10 @@ m.parse_member = func {
                      expected = list_expected(project, rows, containers), lacking = describe_reasons(found.lacking),
                      layout = describe_layout(found, containers, is_stack) }
     member.unmounted = lib.some(filter(lib.column(rows, "unmounted"), function(point)
-      local function is_on_it(file) return lib.needs_disk(file.path, point, lib.column(rows, "disk")) end
+      local function is_on_it(file, path)
+        local is_needed = not file.is_idle or any(rows.data or {}, function(row) return row[3] == path end)
+        return is_needed and lib.needs_disk(file.path, point, lib.column(rows, "disk"))
+      end
       return any(found.files, is_on_it) or any(found.written, function(place) return lib.is_within(point, place.path) end)
     end))
     add_failures(member, rows, all)

@@ -62,6 +62,10 @@ m.after_start = func {
 m.describe_new_failures = func {
   summary = "describe_new_failures(cluster, name, working) → a sentence if one of these services fails now, or nil",
   call = function(cluster, name, working)
+    local member = cluster.members[name]
+    if working[1] and (member.unreachable or member.role == "unknown") then
+      return "quorate cannot see whether the application works after the backup. Run diagnose."
+    end
     local failing = filter(lib.facts(cluster, name).failing or list{}, function(service) return contains(working, service) end)
     return failing[1] and library "common/text".names(failing) .. " worked before the backup. Now, " ..
       table.concat(lib.facts(cluster, name).evidence, ", ") .. ". Run diagnose."

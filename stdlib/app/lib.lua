@@ -38,6 +38,11 @@ function lib.needs_disk(path, point, mounted)
     not any(mounted, function(disk) return lib.is_within(disk, point) and lib.is_within(path, disk) end)
 end
 
+-- The mount points of the missing disks on which this path lies. `rows`: from scripts/state.sh.
+function lib.find_missing_disks(rows, path)
+  return filter(lib.column(rows, "unmounted"), function(point) return lib.needs_disk(path, point, lib.column(rows, "disk")) end)
+end
+
 -- The absolute path without . and .. parts. As in Compose, links do not matter.
 function lib.join(base, path)
   local parts = list{}
@@ -156,7 +161,10 @@ function lib.locate(root, place) return place.volume and root .. "/volumes/" .. 
 function lib.list_known(layout, record, origins)
   local function list_rows(kind, names) return map(names, function(name) return { kind, name } end) end
   local broken = filter(record.expected, function(service) return not contains(record.services, service) end)
-  return concat(list{ { "known", layout.project or "" }, concat("origins", origins) }, layout.data,
+  local awaited = filter(layout.idle_data or list{}, function(row)
+    return contains(record.expected, string.match(row[2], "^[^:]*"))
+  end)
+  return concat(list{ { "known", layout.project or "" }, concat("origins", origins) }, layout.data, awaited,
                 list_rows("runs", record.expected), list_rows("broken", broken),
                 list_rows("compose", record.compose_files or list{}))
 end

@@ -55,6 +55,39 @@ test("the backup has the volume without a container, also if no service has one"
   same(nil, member.paths:find("ledger"))
 end)
 
+local function find_place(member, volume)
+  return E.find(member.layout.places, function(place) return place.volume == volume end)
+end
+local ledger = read("healthy"):match("\npath\t([^\t]*/shop_ledger/_data)\t")
+
+test("a volume without a container keeps its exclusion, and spares another application", function()
+  local member = parse("healthy", { exclude = { "books" } }, "omits\tshop_ledger\tbooks:/ledger\n")
+  same("shop_ledger (excluded)", member.lacking)
+  same("omits shop_ledger books:/ledger", words(member.layout.data[1]))
+  same(nil, parse("healthy", nil, "omits\tshop_ledger\tbooks:/ledger\n").lacking)
+  same(true, find_place(parse("healthy"), "shop_ledger").replace)
+  same(nil, find_place(parse("healthy", nil, "lent\tshop_ledger\n"), "shop_ledger").replace)
+end)
+
+test("the missing disk of a volume without a container is a lack, unless the last backup has used it", function()
+  local member = parse("healthy", nil, "unmounted\t" .. ledger .. "\n")
+  same("shop_ledger (on a disk that is not mounted)", member.lacking)
+  same(nil, member.doubt)
+  local used = "data\tbooks:/l\t1.1\t" .. ledger .. "\tshop_ledger\n"
+  has(parse("healthy", nil, "unmounted\t" .. ledger .. "\n" .. used).doubt, "not mounted")
+end)
+
+test("a machine remembers the volume of a service that has lost its container, as long as it expects the service", function()
+  local identity = find_place(parse("healthy"), "shop_ledger").identity
+  local layout = parse("healthy", nil, "data\tbooks:/l\t" .. identity .. "\t" .. ledger .. "\tshop_ledger\n").layout
+  local function is_known(expected)
+    local rows = E.library "app".list_known(layout, { expected = list{ expected }, services = list{} }, list{ "run" })
+    return E.any(rows, function(row) return row[2] == "books:/l" end)
+  end
+  same(true, is_known "books")
+  same(false, is_known "web")
+end)
+
 test("an excluded cache may be new", function() same(nil, parse("new-cache", { exclude = { "cache:/data" } }).replaced) end)
 
 test("a state that a person must judge is doubtful, and only a restore refuses", function()
@@ -138,7 +171,8 @@ end)
 test("a path that is missing or unknown is a lack, unless it is optional or a later file removes it", function()
   local base = '{ "services": { "web": { "env_file": ["gone", "~/a", "${HOME}/b", { "path": "c", "required": false }] } } }'
   same("${HOME}/b /p/gone ~/a", select(2, walk { ["/p/compose.yaml"] = base }))
-  for _, override in ipairs { '{ "env_file": { "!reset": [] } }', '{ "env_file": { "!override": [] } }', '{ "!reset": "" }' } do
+  for _, override in ipairs { '{ "env_file": { "!reset": [] } }', '{ "env_file": { "!override": [] } }', '{ "!reset": "" }',
+                              '{ "env_file": { "!reset": false } }', '{ "env_file": { "!override": false } }' } do
     local later = '{ "services": { "web": ' .. override .. '} }'
     same("", select(2, walk { ["/p/compose.yaml"] = base, ["/p/override.yaml"] = later }))
   end
@@ -176,6 +210,9 @@ test("a restore replaces the files of the project, and only fills in a shared on
   same("covered", add("/var/tmp/shop/uploads/web.env"))
   same("new filled", add("/etc/shared.env"))
   same("excluded", add("/etc/key"))
+  same("excluded", add("/etc/key/db"))
+  layout = parse("healthy", { exclude = { "/var/tmp/shop" } }).layout
+  same("new replaced", add("/var/tmp/shop/web.env"))
 end)
 
 H.run()

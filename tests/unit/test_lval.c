@@ -65,7 +65,7 @@ static void null_is_read_as_nil_and_stays_null(void **state) {
         {"all(inputs.l)", "false"},
         {"json.encode(yaml.decode('{ a: ~, b: [~] }'))", "\"{\\\"a\\\":null,\\\"b\\\":[null]}\""},
         {"yaml.decode_all('a: !reset\\nb: !override [1]\\n---\\n---\\nc: !!str 2')",
-         "[{\"a\":{\"!reset\":null},\"b\":{\"!override\":[1]}},{\"c\":\"2\"}]"},
+         "[{\"a\":{\"!reset\":false},\"b\":{\"!override\":[1]}},{\"c\":\"2\"}]"},
         {"{ yaml.decode_all('# nothing'), (select(2, yaml.decode_all('a: 1\\na: 2')):match('^line %d')) }", "[[],\"line 2\"]"},
         {"yaml.decode('a: !reset')", "error"},
         {CHANGED("inputs.m", "t.a = 2"), "{\"a\":2,\"b\":1}"},

@@ -98,8 +98,7 @@ copy_while_running() {
     mark_changed "$home/stamp"
     copy_files 0 draft
     [ "$snapshot" ] || return 0
-    [ "$status" = 3 ] || mv stamp "$home/stamp"
-    [ -e "$home/stamp" ] || mv stamp "$home/stamp"
+    [ "$status" = 3 ] && [ -e "$home/stamp" ] || mv stamp "$home/stamp"
     [ $(($(date +%s) - begin)) -gt 30 ] || break
   done
   mark_changed "$home/stamp"
@@ -125,8 +124,8 @@ copy_while_paused() {
 # remove_obstacle ATTEMPT: whether the passes should be repeated.
 remove_obstacle() {
   case $status in 124 | 137) return 1 ;; esac
-  if [ "$MODE" = direct ]; then outwait_locks exclusive "$1"; return; fi
-  [ "$(read_free_kib .)" -lt "$least_free" ] || return 1
+  if [ "$MODE" = direct ]; then [ "$status" != "$no_room" ] && outwait_locks exclusive "$1"; return; fi
+  [ "$status" = "$no_room" ] || [ "$(read_free_kib .)" -lt "$least_free" ] || return 1
   echo "The local copy does not fit, so quorate deletes it. The pause includes the upload of the last changes." >&2
   open_repository
 }
@@ -150,6 +149,8 @@ judge_snapshot() {
     echo "restic has not copied all files: $(shorten_errors <errors)"
   elif ! missing=$(xargs -r -d '\n' stat <included 2>&1 >/dev/null); then
     echo "a path has vanished: $missing"
+  elif [ "$pause_error" ]; then
+    echo "Docker cannot pause a container: $pause_error"
   elif [ -e "$home/switch" ] || [ "$before" != "$after" ] || printf '%s\n' "$after" | grep -qE '^/[^ ]* running ' ||
     grep -qvxF -e "$after" expected; then
     echo "a container or a folder was started or replaced during the pause"
@@ -174,13 +175,13 @@ retag_staged() {
 
 upload() {
   [ "$first_tag" = "$verdict" ] || retag_staged
+  [ ! "$was_unfinished" ] || restic unlock >/dev/null 2>&1 || true # the lock of a killed upload would block `restic forget`
   for attempt in 1 2 3 4 5; do
+    status=0
     # shellcheck disable=SC2086 # no word or one
-    if watch_disk . print_uploaded restic copy --from-repo "$target" --tag "$verdict,run=$RUN" $snapshot; then
-      read_back
-      return
-    fi
-    outwait_locks exclusive "$attempt" || break
+    watch_disk . print_uploaded restic copy --from-repo "$target" --tag "$verdict,run=$RUN" $snapshot || status=$?
+    [ "$status" != 0 ] || { read_back; return; }
+    [ "$status" != "$no_room" ] && outwait_locks exclusive "$attempt" || break
   done
   restic -r "$target" check --read-data >/dev/null 2>&1 || rm -rf "$target"
   fail_with_errors "the upload has failed"

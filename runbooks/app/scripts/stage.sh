@@ -23,6 +23,7 @@ copy_out() {
 # stage SOURCE TARGET VOLUME: the copies of a mount point must lie inside it.
 stage() {
   source=$1 target=$2 volume=$3 base=$2
+  [ -w "${target%/*}/" ] || [ ! -f "$target" ] || ! cmp -s "data/tree$source" "$target" || return 0 # a read-only disk
   create_parents "$target"
   [ "$(read_disk "$target")" = "$(read_disk "${target%/*}/")" ] && ! mountpoint -q "$target" || base=$target/
   kept=$base.quorate-before-$RUN
@@ -36,7 +37,7 @@ stage() {
 }
 
 enter_work
-! grep -q '^fill' places || fail "An older version of quorate has prepared this restore. Start this runbook again"
+! grep -q '^fill' places || fail "The backup was not fetched when this restore was prepared. Start this runbook again"
 attempt=$(date +%s)
 [ ! -e staged ] || mv staged staging
 copies=$([ ! -e staging ] || list_copies)

@@ -45,11 +45,20 @@ mount$tab{{\$name}}$tab{{.Type}}$tab{{.Source}}$tab{{.Target}}$tab{{.ReadOnly}}
 
 list_rows() { printf '%s\n' "$rows" | sed -n "s/^$1$tab\\(.\\)/\\1/p" | sort -u; }
 
+# Whether a container of another application mounts the volume.
+is_lent() {
+  docker ps -a -f "volume=$1" --format '{{.Label "com.docker.compose.project"}}{{.Label "com.docker.stack.namespace"}}.' |
+    grep -qvxF "$APP."
+}
+
 print_volumes() {
   present=$(docker volume ls -q) || return
   own=$(docker volume ls -q -f "label=com.docker.compose.project=$APP" &&
     docker volume ls -q -f "label=com.docker.stack.namespace=$APP") || return
-  for name in $own; do print_row own "$name"; done
+  for name in $own; do
+    print_row own "$name"
+    list_rows uses | grep -qxF "$name" || ! is_lent "$name" || print_row lent "$name"
+  done
   printf '%s\n' "$present" | grep -xF -e "$(list_rows uses)" -e "$own" | xargs -r docker volume inspect -f \
     "volume$tab{{.Name}}$tab{{.Driver}}$tab{{.Mountpoint}}$tab{{index .Options \"type\"}}$tab{{index .Options \"device\"}}
 needs$tab{{or (index .Options \"device\") .Mountpoint}}"

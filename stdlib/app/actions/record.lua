@@ -130,6 +130,10 @@ return action(machine.declare {
                      compose_files = unique(defined.compose_files) }
     for _, name in ipairs(layout.volumes) do record.volumes[name] = get_present(m, "/volumes/" .. name) end
     local lacking = concat(list_lacking(m, member, containers), lib.list_reasons(defined.lacking), unsaved)
+    for _, service in ipairs(not objects and containers[1] and expected or {}) do
+      local has_container = any(containers, function(container) return container.service == service end)
+      lacking[#lacking + 1] = not has_container and "the service " .. service .. " and its image (it has no container)" or nil
+    end
     local orders = list_orders(record, list{ member.origins[1] or ctx.run.id, with.follows }, {
       ["image-users"] = image_users, summary = write_summary(m, record, lacking, with.doubt),
       verdict = list{ with.doubt and "doubtful" or "verified" } })

@@ -14,7 +14,7 @@ local merged_keys = { "env_file", "label_file", "secrets", "configs", "volumes" 
 local function untag(value)
   if type(value) ~= "table" then return value, false end
   if contains(keys(value), "!reset") then return nil, true end
-  if contains(keys(value), "!override") then return value["!override"], true end
+  if contains(keys(value), "!override") then return value["!override"] or nil, true end
   return value, false
 end
 

@@ -5,12 +5,12 @@
 #   shared SOURCE TARGET           it gets the backup only if it is empty
 #   skip SOURCE                    it is excluded
 # Prints the rows `replace`, "differs TARGET" for a path that stays different, and "lacks SOURCE TARGET COUNT" if it lacks files.
-# It needs listing.sh.
+# Without the fetched backup, it prints "unfetched". It needs listing.sh.
 export LC_ALL=C
 tab=$(printf '\t') newline='
 '
 cd "$1" || exit
-[ -d data/tree ] || { echo "The fetched backup is gone. Start this runbook again" >&2; exit 1; }
+[ -d data/tree ] || { echo unfetched; exit; }
 places=$newline$(grep -v '^skip' orders | cut -f 2)$newline
 skipped=$newline$(grep '^skip' orders | cut -f 2)$newline
 # The exchange first takes back that of a restore which was given up, so these targets do not show their own contents.

@@ -39,10 +39,23 @@ local function describe_lacks(layout, rows)
   return table.concat(sentences)
 end
 
+-- A site's copy of the restore of 0.8.0 fetches the backup a second time only afterwards. Its stage.sh decides itself.
+local function leave_to_old_script(m, layout)
+  local replaced = map(filter(layout.places, "replace"), function(place)
+    return list{ place.path, place.target, place.volume or "-" }
+  end)
+  local filled = map(filter(layout.places, function(place) return not place.replace end), function(place)
+    return { "fill", place.path, place.target, tostring(place.is_project == true) }
+  end)
+  m:write(m.work .. "/places", lib.write_rows(concat(filled, list_work(layout, replaced))))
+  return nil, ""
+end
+
 -- The places of the layout need their `target`. → a sentence about what stays different or nil, and a question or ""
 function decision.make(m, layout)
   m:write(m.work .. "/orders", lib.write_rows(list_orders(layout)))
   local rows = lib.read_rows(m:run_script(script, m.work))
+  if rows.unfetched then return leave_to_old_script(m, layout) end
   m:write(m.work .. "/places", lib.write_rows(list_work(layout, rows.replace or list{})))
   local volumes = to_map(layout.places, "target", "volume")
   local different = map(unique(lib.column(rows, "differs")), function(path)

@@ -28,7 +28,6 @@ local function read_files(rows)
   local files = {}
   for _, row in ipairs(rows.path or {}) do
     files[row[1]] = { path = row[2], kind = kinds[row[3]] or "other", disk = row[4], identity = row[5] }
-    files[lib.join("/", row[1])] = files[lib.join("/", row[1])] or files[row[1]]
   end
   return files
 end
@@ -62,7 +61,9 @@ local function is_excluded(found, names)
   end)
 end
 
--- A mount without a service is that of a volume or folder that no container uses.
+local function list_names(key) return { string.match(key, "^[^:]*"), key } end
+
+-- A mount without a service is that of a volume that no container of the project uses. `excluded_as` is its last key.
 local function add_mount(found, service, mount)
   local source, is_own = mount.Source, false
   if mount.Type == "volume" then source, is_own = locate_volume(found.volumes[mount.Name]) end
@@ -75,12 +76,17 @@ local function add_mount(found, service, mount)
   local obstacle
   found.empty[mount.Name or source] = mount.Name ~= nil or (file or {}).kind == "folder" or nil
   if service then found.mounts[key] = found.mounts[key] or entry end
-  if is_excluded(found, { service or key, key, name, lib.short_name(found.name, name), file and file.path }) then
+  if file then file.is_idle = not service and file.is_idle ~= false end
+  local names = concat(list_names(mount.excluded_as or key), { name, lib.short_name(found.name, name), file and file.path })
+  if is_excluded(found, names) then
     found.lacking[name], entry.is_excluded = "excluded", true
+    found.exclusions[#found.exclusions + 1] = mount.Name and list{ "omits", mount.Name, mount.excluded_as or key }
     found.omitted[#found.omitted + 1] = file and file.path
     return
   elseif not file then
     obstacle = "on another storage"
+  elseif not service and lib.find_missing_disks(found.rows, file.path)[1] then
+    obstacle = "on a disk that is not mounted"
   elseif not is_own and places.is_shared(file.path, found.root) then
     obstacle = "a folder of the machine"
   elseif file.kind == "missing" or file.kind == "unreadable" then
@@ -96,7 +102,8 @@ local function add_mount(found, service, mount)
     found.lacking[name] = obstacle
   else
     local is_of_project = name ~= lib.short_name(found.name, name) or found.project and lib.is_within(file.path, found.project)
-    add_place(found, source, file, { volume = is_own and mount.Name, is_written = mount.RW, replace = mount.RW or is_of_project })
+    add_place(found, source, file, { volume = is_own and mount.Name, is_written = mount.RW,
+                                     replace = not mount.is_shared and (mount.RW or is_of_project) })
     if not service then found.idle[file.identity] = name end
     found.sources[mount.Name or source], found.empty[mount.Name or source] = file.path, nil
     entry.path = mount.RW and file.kind == "folder" and file.path or nil
@@ -117,13 +124,15 @@ end
 -- A service in a profile, or one that runs with `compose run --rm`, has a volume without a container. Without any container, the
 -- last backup shows the folders.
 local function add_idle_data(found, rows, users)
-  local used = {}
+  local used, excluded_as = {}, to_map(rows.omits or {}, lib.key_of, function(row) return row[2] end)
   for _, user in ipairs(users) do
     for _, mount in ipairs(user.Mounts) do used[mount.Name or ""] = true end
   end
   for _, name in ipairs(lib.column(rows, "own")) do
     if found.volumes[name] and not used[name] then
-      if not lib.is_anonymous(name) then add_mount(found, nil, { Type = "volume", Name = name, RW = true }) end
+      local mount = { Type = "volume", Name = name, RW = true, excluded_as = excluded_as[name],
+                      is_shared = contains(lib.column(rows, "lent"), name) }
+      if not lib.is_anonymous(name) then add_mount(found, nil, mount) end
       if not found.sources[name] then found.volumes[name] = nil end -- a restore needs neither it nor its driver
     end
   end
@@ -168,7 +177,7 @@ end
 function places.choose(users, rows, name, settings)
   local found = { name = name, root = lib.first(rows, "engine"), files = read_files(rows), by_path = {}, mounts = {},
                   volumes = to_map(rows.volume or {}, lib.key_of), sources = {}, links = {}, lacking = {},
-                  omitted = list{}, empty = {}, doubts = list{}, idle = {} }
+                  omitted = list{}, empty = {}, doubts = list{}, idle = {}, exclusions = list{}, rows = rows }
   local named = users[1] and lib.label(users[1], "compose.project.working_dir") or not users[1] and lib.first(rows, "known")
   local folder = found.files[named or ""]
   found.project = folder and folder.path ~= "/" and folder.path or nil
@@ -190,6 +199,13 @@ function places.choose(users, rows, name, settings)
   return found
 end
 
+-- The Compose files of an excluded project stay in the backup.
+local function is_in_excluded_folder(layout, path)
+  return any(concat(layout.exclude, layout.omitted or list{}), function(entry)
+    return lib.is_within(path, entry) and not lib.is_within(layout.project or "/", entry)
+  end)
+end
+
 local function find_place(layout, path, key)
   return (find(layout.places, function(place) return lib.is_within(path, place.path) and place[key] end))
 end
@@ -199,7 +215,7 @@ end
 function places.add_definition(layout, file, lacking)
   local is_skipped = any(layout.skipped, function(path) return lib.is_within(file.path, path) end)
   local is_saved = find_place(layout, file.path, "path") ~= nil
-  if contains(layout.exclude, file.path) or is_skipped then
+  if contains(layout.exclude, file.path) or is_skipped or not is_saved and is_in_excluded_folder(layout, file.path) then
     lacking[file.path] = "excluded"
     return nil
   end

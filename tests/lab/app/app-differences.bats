@@ -68,6 +68,20 @@ load app
 	back_up compose.override.yaml
 }
 
+@test "a restore leaves a volume that another application has taken over, and a Compose file on a read-only disk" {
+	on node1 "mkdir -p /var/tmp/store; echo 'services: {}' >/var/tmp/store/more.yaml; mount -o bind,ro /var/tmp/store{,}"
+	start_plain_shop node1
+	order node1 2
+	compose node1 -f compose.yaml -f /var/tmp/store/more.yaml up -d --force-recreate
+	await_shop node1
+	docker_on node1 volume create --label com.docker.compose.project=shop shop_books
+	docker_on node1 run --name books -v shop_books:/books shop sh -c 'echo old >/books/file'
+	back_up shop_books
+	docker_on node1 run --rm -v shop_books:/books shop sh -c 'echo new >/books/file'
+	ends 0 'run app/restore --yes --discard node1' shop_books
+	same new docker_on node1 run --rm -v shop_books:/books shop cat /books/file
+}
+
 @test "a backup of release 0.8.0 restores" {
 	rm -r "$repository"
 	on node1 cp /usr/bin/busybox /run

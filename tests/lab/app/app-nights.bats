@@ -53,6 +53,10 @@ volumes: { notes: {} }'
 	on node1 'docker rm -f shop-adminer-1'
 	ends 1 'repair --yes' adminer
 	names_not "$screen" --discard
+	back_up 'the service adminer'
+	on node1 "mv $QUORATE_LAB/node1/data/volumes/shop_notes/{_data,away}; mkdir $QUORATE_LAB/node1/data/volumes/shop_notes/_data"
+	doubts shop_notes
+	on node1 "cd $QUORATE_LAB/node1/data/volumes/shop_notes; rmdir _data; mv away _data"
 	on node1 "rm $folder/compose.override.yaml; echo 'services: {}' >$folder/compose.override.yaml"
 	ends 0 diagnose
 	back_up shop_notes
@@ -103,6 +107,25 @@ volumes: { notes: {} }'
 	same running state_of shop-web-1
 	on node1 "rm $data/log /usr/local/sbin/restic"
 	back_up
+}
+
+@test "a backup that would fill the disk is not repeated, and a pause that fails is" {
+	use_small_disk 200
+	repository=$QUORATE_LAB/node1/data/repository
+	on node1 "RESTIC_PASSWORD=$RESTIC_PASSWORD restic --no-cache -r $repository init"
+	use_site node1
+	start_plain_shop node1
+	wrap_restic <<<"case \$* in backup*draft*) echo >>/run/passes; cat /dev/zero >$repository/large; sleep 2 ;; esac"
+	ends 1 'run app/backup --yes' 'nearly full'
+	same 1 count on node1 cat /run/passes
+	on node1 "rm $repository/large /usr/local/sbin/restic; install /dev/stdin /usr/local/sbin/docker" <<-'END'
+		#!/bin/sh
+		if [ "$1" = pause ] && { [ -e /run/never ] || mkdir /run/once 2>/dev/null; }; then echo 'unable to freeze' >&2; exit 1; fi
+		exec /usr/bin/docker "$@"
+	END
+	back_up
+	on node1 touch /run/never
+	ends 1 'run app/backup --yes' 'unable to freeze' doubtful
 }
 
 @test "a pause that has outlived its timer is named, and ended by the next run" {

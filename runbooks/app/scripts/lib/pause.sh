@@ -18,17 +18,25 @@ end_pause() { [ ! -e "$home/backup/paused" ] || sh -c "$unpause_script" unpause 
 
 is_pause_overdue() { [ "$(find "$home/backup/paused" ! -newermt now 2>/dev/null)" ]; }
 
-# Pauses the containers in `writers`, and those of `compose run`. Sets `pausing`, `timer` and `began`. The timer also works
-# after a kill of this script. The caller must check the result, because a container can end or start meanwhile.
+# Both read the IDs of containers.
+select_running() {
+  xargs -r docker container inspect -f '{{if eq .State.Status "running"}}{{.ID}}{{end}}' 2>/dev/null | grep . || true
+}
+pause_all() { xargs -r -n 1 -P 8 docker pause 2>&1 >/dev/null; }
+
+# Pauses the containers in `writers`, and those of `compose run`. Sets `pausing`, `pause_error`, `timer` and `began`. The timer
+# also works after a kill of this script. The caller must check the result, because a container can end or start meanwhile.
+# The kernel can be "unable to freeze" a busy container at the first attempt (https://github.com/opencontainers/runc/pull/2774).
 begin_pause() {
   pausing=$({ cat writers; docker ps -aq -f "label=com.docker.compose.project=$APP" -f label=com.docker.compose.oneoff=True; } |
-    xargs -r docker container inspect -f '{{if eq .State.Status "running"}}{{.ID}}{{end}}' 2>/dev/null | grep . || true)
+    select_running)
   printf '%s\n' "$pausing" >paused
   touch -d "$((MAX_PAUSE + 15)) seconds" paused
   setsid sh -c "$timer_script" timer $((MAX_PAUSE + 3)) "$(stat -c %y paused)" "$unpause_script" \
     </dev/null >/dev/null 2>&1 8>&- 9>&- &
   timer=$! began=$(date +%s%N)
-  echo "$pausing" | xargs -r -n 1 -P 8 docker pause >/dev/null 2>&1 || true
+  pause_error=$(echo "$pausing" | pause_all) || pause_error=$(echo "$pausing" | select_running | pause_all) || return 0
+  pause_error=''
 }
 
 # Lets the clients continue first, and checks afterwards. Sets `ended`.

@@ -32,7 +32,8 @@ shorten_errors() {
 
 # watch_disk FOLDER PROGRESS COMMAND…: runs a program, with its output in the files `output` and `errors`. The function PROGRESS
 # prints a line every 10 s at first, and later every minute. The program ends before it fills the disk of the folder, or when
-# less than `least_free` KiB is free, if this is set.
+# less than `least_free` KiB is free, if this is set. The status is then `no_room`.
+no_room=75
 watch_disk() {
   watched=$1 progress=$2 ticks=0
   shift 2
@@ -46,7 +47,7 @@ watch_disk() {
       kill "$worker"
       wait "$worker" || true
       echo "quorate has stopped the copy, because the disk of $(realpath "$watched") is nearly full" >errors
-      return 1
+      return "$no_room"
     fi
     [ $((ticks % (ticks < 600 ? 100 : 600))) != 0 ] || "$progress" >&2
   done
