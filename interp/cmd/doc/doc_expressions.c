@@ -74,7 +74,7 @@ const struct doc_function doc_functions[] = {
      "csv.decode(\"id,up\\n1,true\\n\")[1].up == \"true\""},
     {"yaml", ".decode(text) .decode_all(text)",
      "the value of one YAML document. decode_all is for the files of other programs: it returns a list of the documents, or nil "
-     "and the reason. A value with the tag !NAME becomes { [\"!NAME\"] = value }",
+     "and the reason. A value with the tag !NAME becomes { [\"!NAME\"] = value }, with false for null",
      "yaml.decode(\"a: [1, 2]\").a[2] == 2"},
     {"seconds", "(duration)", "the duration as a number. Durations are texts, so you need this function to compare them",
      "seconds(\"2d\") > seconds(\"90m\")"},
