@@ -79,7 +79,7 @@ unlock_now() {
 	act 0 swarm.archive node=node3 "file=$work/other.tgz" "${about[@]}" cluster_id=abc autolock=true
 	same "abc true" jq -r '"\(.cluster_id) \(.autolock)"' "$work/other.tgz.json"
 	act 0 swarm.start_engine node=node3 "command=['$lab', start, '{node}']" "root=$root" locked=false restored=false \
-		"retry_stop_command=['$lab', stop, '{node}']"
+		managers=3 "retry_stop_command=['$lab', stop, '{node}']"
 	managers_are node1 node2 node3
 	unlock_now
 }

@@ -99,7 +99,8 @@ is_healthy() {
 }
 
 @test "with the key, a backup unlocks the manager, and the journal does not have the key" {
-	docker_on node1 network create -d overlay --attachable front
+	until_ 30 docker_on node1 network create -d overlay --attachable front
+	until_ 30 eval 'docker_on node1 network inspect front | grep vxlanid_list'
 	docker_on node1 run -d --name proxy --restart always --network front lab/sleep
 	completes "${backup[@]}" --input file=unlocked.tgz --input "key_file=$QUORATE_LAB/unlock-key"
 	same true docker_on node1 inspect -f '{{.State.Running}}' proxy
