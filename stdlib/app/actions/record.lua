@@ -89,12 +89,17 @@ end
 local function list_last_stopped(containers)
   local function ended(container) return swarm.parse_time(container.State.FinishedAt) or 0 end
   local last = math.max(0, table.unpack(map(containers, ended)))
-  return unique(map(filter(containers, function(container) return ended(container) >= last - stop_ms end), "service"))
+  local function is_job(container)
+    return any(containers, function(one) return lib.read_needs(one)[container.service] == "service_completed_successfully" end)
+  end
+  return map(filter(containers, function(one) return ended(one) >= last - stop_ms and not is_job(one) end), "service")
 end
 
 -- → the services that must run, and those of them that a restore must see working. `defined`: a set, or nil
 local function list_services(member, containers, defined, accept_new)
-  local expected = filter(lib.some(member.expected) or list_last_stopped(containers), function(service)
+  local is_unseen = not member.runs and not (member.origins[1] and member.expected[1])
+  local seen_running = unique(concat(member.expected, is_unseen and list_last_stopped(containers) or list{}))
+  local expected = filter(seen_running, function(service)
     local own = filter(containers, function(container) return container.service == service end)
     if accept_new and member.runs then return any(own, lib.is_up) end
     return own[1] ~= nil or not defined or defined[service]

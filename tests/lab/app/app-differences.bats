@@ -100,10 +100,9 @@ load app
 
 @test "a site's copy of the backup of release 0.8.0 works" {
 	git -C "$root" cat-file -e 2d6ff145 2>/dev/null || skip 'this clone lacks release 0.8.0'
-	mkdir "$BATS_TEST_TMPDIR/own"
-	git -C "$root" archive 2d6ff145:runbooks/app backup.yaml scripts | tar -C "$BATS_TEST_TMPDIR/own" -x
+	git -C "$root" archive 2d6ff145:runbooks app/backup.yaml app/scripts lib | tar -C "$BATS_TEST_TMPDIR" -x
 	start_plain_shop node1
 	order node1 2
-	ends 0 "run $BATS_TEST_TMPDIR/own/backup.yaml --yes"
+	ends 0 "run $BATS_TEST_TMPDIR/app/backup.yaml --yes"
 	ends 0 'run app/test-restore --yes'
 }

@@ -115,7 +115,7 @@ volumes: { notes: {} }'
 	on node1 "RESTIC_PASSWORD=$RESTIC_PASSWORD restic --no-cache -r $repository init"
 	use_site node1
 	start_plain_shop node1
-	wrap_restic <<<"case \$* in backup*draft*) echo >>/run/passes; cat /dev/zero >$repository/large; sleep 2 ;; esac"
+	wrap_restic <<<"case \$* in backup*draft*) echo pass >>/run/passes; cat /dev/zero >$repository/large; sleep 2 ;; esac"
 	ends 1 'run app/backup --yes' 'nearly full'
 	same 1 count on node1 cat /run/passes
 	on node1 "rm $repository/large /usr/local/sbin/restic; install /dev/stdin /usr/local/sbin/docker" <<-'END'
