@@ -59,6 +59,9 @@ function lib.list_reasons(reasons)
   return values(map(reasons, function(reason, name) return name .. " (" .. reason .. ")" end))
 end
 
+-- https://github.com/moby/libnetwork/issues/2448; seen on Docker Engine 20.10.24
+lib.kept_port_advice = " After a power cut, Docker can keep a port that no container has. In that case, restart Docker."
+
 function lib.some(items) return items[1] and items or nil end
 
 function lib.label(container, key)

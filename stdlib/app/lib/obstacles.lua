@@ -112,7 +112,8 @@ local function check_ports(m, record, container, rows, others, own_ports)
         return tonumber(row[2], 16) == port and (is_everywhere or row[1] == "00000000")
       end)
       found[#found + 1] = port and (holder or listens) and container.service .. " needs the port " .. port .. ". Stop " ..
-        (holder and "the container " .. string.sub(holder.Names[1], 2) or "the program") .. ", which has it." or nil
+        (holder and "the container " .. string.sub(holder.Names[1], 2) or "the program") .. ", which has it." ..
+        (holder and "" or lib.kept_port_advice) or nil
     end
   end
   return found

@@ -129,7 +129,8 @@ function startup.run(m, plan)
     local name = contains(plan.started or plan.services, container.service) and plan.name_of(container)
     local result = name and m:try { "docker", "start", name }
     if result and not result.ok and contains(plan.services, container.service) then
-      problem = problem or container.service .. " cannot start." .. quote(lines(result.stderr)[1] or "")
+      problem = problem or container.service .. " cannot start." .. quote(lines(result.stderr)[1] or "") ..
+        (string.find(result.stderr, "port is already allocated", 1, true) and lib.kept_port_advice or "")
     end
   end
   return problem or await(s, plan.services, true)

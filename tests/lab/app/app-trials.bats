@@ -104,6 +104,7 @@ choose() { local words=("${@:2}"); echo "${words[($(roll "$1" 99) + round) % ${#
 		disturb "$how" "$(choose restore fetch try prepare stage stop exchange start finish)" \
 			'run app/restore --yes --discard node1'
 		for _ in 1 2 3; do
+			if names "$screen" 'restart Docker' >/dev/null; then "$lab" stop node1 && "$lab" start node1; fi
 			ends 0 diagnose >/dev/null || true
 			line=$(said "$screen" | sed 's/ --site [^ ]*//' | grep -m 1 -oP 'quorate \Kresume \S+( --retry)?') || break
 			ends 0 "$line --yes" >/dev/null || follow_to 0 || true
