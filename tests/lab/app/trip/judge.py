@@ -122,6 +122,8 @@ def compare(before: State, after: State, named: str) -> list[str]:
     differences = []
     for key in sorted(before.keys() | after.keys()):
         old, new = before.get(key), after.get(key)
+        if not old and key.endswith("/lost+found"):  # of a fresh disk. Its entries would have their own keys
+            continue
         origin = (old or new or ("", ""))[1]
         if (old and old[0]) != (new and new[0]) and not is_named(origin, named) and not key.endswith(".config-hash"):
             differences.append(f"{key!a}: was {old and old[0]!a}, is {new and new[0]!a}")

@@ -124,7 +124,8 @@ def main() -> None:
     command, seed, program = sys.argv[1:4]
     version = subprocess.run([program, "version", "--short"], check=True, stdout=subprocess.PIPE, text=True).stdout
     numbers = re.findall(r"\d+", version)[:3] or ["99"]  # the build of conda-forge has no number
-    project = generate(seed, tuple(map(int, numbers)))
+    engine = subprocess.run(["docker", "version", "-f", "{{.Server.Version}}"], check=True, stdout=subprocess.PIPE, text=True)
+    project = generate(seed, tuple(map(int, numbers)), int(engine.stdout.split(".")[0]))
     os.umask(0o022)
     if command == "observe":
         with open(sys.argv[4], "w") as file:

@@ -15,6 +15,7 @@ class Project:
     """`files` has the texts of the definitions. `data` has the folders and files that get random contents."""
     random: Random
     compose_version: tuple[int, ...]
+    engine_version: int
     files: dict[str, str] = field(default_factory=dict)
     data: dict[str, str] = field(default_factory=dict)  # path → "folder" or "file"
     links: dict[str, str] = field(default_factory=dict)
@@ -154,6 +155,8 @@ class Document:
                         "container_name": project.name("named"), "networks": {"default": {"aliases": [project.name("alias")]}},
                         "healthcheck": {"test": ["CMD", "true"], "interval": "1s"}}
         service.update({key: value for key, value in choices.items() if project.maybe(0.2)})
+        if project.engine_version < 28 and {"secrets", "configs"} & service.keys():
+            service.pop("user", None)  # Compose cannot copy files for this user (https://github.com/moby/moby/issues/34142)
 
     def add_service(self) -> str:
         project, name = self.project, self.project.name("service")
@@ -205,8 +208,8 @@ def add_override(project: Project, service: str) -> None:
         project.options += ["-f", "docker-compose.yml", "-f", os.path.relpath(path, FOLDER)]
 
 
-def generate(seed: str, compose_version: tuple[int, ...]) -> Project:
-    project = Project(Random(seed), compose_version)
+def generate(seed: str, compose_version: tuple[int, ...], engine_version: int) -> Project:
+    project = Project(Random(seed), compose_version, engine_version)
     project.files[f"{FOLDER}/.env"] = "COMPOSE_PROJECT_NAME=shop\n"
     project.data[f"{FOLDER}/notes"] = "folder"
     main = Document(project, FOLDER)
