@@ -22,7 +22,7 @@ is_pause_overdue() { [ "$(find "$home/backup/paused" ! -newermt now 2>/dev/null)
 select_running() {
   xargs -r docker container inspect -f '{{if eq .State.Status "running"}}{{.ID}}{{end}}' 2>/dev/null | grep . || true
 }
-pause_all() { xargs -r -n 1 -P 8 docker pause 2>&1 >/dev/null; }
+pause_all() { { xargs -r -n 1 -P 8 docker pause >/dev/null; } 2>&1; }
 
 # Pauses the containers in `writers`, and those of `compose run`. Sets `pausing`, `pause_error`, `timer` and `began`. The timer
 # also works after a kill of this script. The caller must check the result, because a container can end or start meanwhile.
