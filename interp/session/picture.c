@@ -10,14 +10,9 @@
 static const char *call_on_part(struct app *c, const struct model *state, const char *part, const char *function) {
     const char *name = arena_printf(c->arena, "%s.%s", part, function);
     struct err *quiet = err_new(c->arena); /* an error in the library's function must not end the command */
-    if (!library_has(c->lib, name) || !library_get(c->lib, name, DEF_FUNC, mark_none(), quiet))
-        return NULL;
-    struct expr *e;
+    const struct def *d = library_has(c->lib, name) ? library_get(c->lib, name, DEF_FUNC, mark_none(), quiet) : NULL;
     const struct val *v = NULL;
-    struct call_signal sig = {0};
-    const struct scope sc = {.lib = c->lib, .state = state, .site = c->site_val, .run = c->run_val};
-    const char *text = arena_printf(c->arena, "%s(state.%s)", name, part);
-    if (!expr_parse(c->sandbox, c->arena, text, mark_none(), &e, quiet) || expr_eval(c->sandbox, e, &sc, c->arena, &v, &sig, quiet) != CALL_OK)
+    if (!d || model_call_on_part(state, d, part, c->arena, &v, quiet) != CALL_OK)
         return NULL;
     return val_cstr(v);
 }
