@@ -110,6 +110,13 @@ risks:
     if: app.facts(cluster, item).doubt
     before: []
     message: app/backup would fail, and save only a doubtful snapshot. ${{ value }}
+  - id: data-unused
+    if: app.facts(cluster, item).missed
+    before: []
+    message: app/backup would fail, because the application no longer has the data of ${{ value }}
+    remedy: >-
+      Check that no service runs on an empty volume instead. If the change is right, run app/backup
+      with --input accept_new=true.
   - id: repository
     if: cluster.state.backups[item].value.problem
     before: []

@@ -47,8 +47,13 @@ local function describe_failure(rows, container)
   return is_left and "is paused, because a backup of quorate has not ended its pause" or lib.describe_failure(container)
 end
 
+local function has_finished(container)
+  local state, policy = container.State, container.HostConfig.RestartPolicy.Name
+  return state.Status == "exited" and state.ExitCode == 0 and not contains({ "always", "unless-stopped" }, policy)
+end
+
 local function add_failures(member, rows, containers)
-  local failing, startable, logs, needs_restore = list{}, list{}, list{}, false
+  local failing, startable, finished, logs, needs_restore = list{}, list{}, list{}, list{}, false
   for _, service in ipairs(member.expected) do
     local own = filter(containers, function(container) return container.service == service end)
     local current = filter(own, lib.is_current)
@@ -61,6 +66,7 @@ local function add_failures(member, rows, containers)
       local was_broken = contains(lib.column(rows, "broken"), service)
       needs_restore = needs_restore or failed and failed.State.Status ~= "paused" and not was_broken
     end
+    finished[#finished + 1] = failed and has_finished(failed) and service or nil
     if failed then logs[#logs + 1] = service .. " " .. failed.Id end
     if failed and current[1] and contains({ "exited", "created", "paused" }, failed.State.Status) then
       startable[#startable + 1] = service
@@ -69,6 +75,7 @@ local function add_failures(member, rows, containers)
   end
   for _, task in ipairs(rows.task or {}) do member.evidence[#member.evidence + 1] = task[2] ~= "" and task[2] or nil end
   member.working = filter(member.expected, function(service) return not contains(failing, service) end)
+  member.finished = lib.some(finished)
   member.has_sound_data = failing[1] and not needs_restore or nil
   member.failing, member.startable, member.logs = lib.some(failing), lib.some(startable), logs[1] and lib.write_rows(logs)
 end
@@ -90,6 +97,7 @@ local function compare_data(member, rows, found, containers)
     local is_removed = is_idle and contains(lib.column(rows, "removed"), service)
     local is_saved = contains(identities, identity) or is_idle and found.idle[identity]
     if not is_unread and not is_saved and not (mount and mount.is_excluded) then
+      name = mount and mount.name or name
       table.insert((mount or not is_there and not is_removed) and replaced or unused, name)
       if mount and is_there then table.insert(member.evidence, "the former data of " .. name .. " is still in " .. path) end
     end
@@ -137,7 +145,7 @@ local function describe_layout(found, containers, is_stack)
   return { places = found.places, sources = found.sources, links = found.links, skipped = found.skipped, data = data,
            project = found.project, written = to_map(found.written, "path", "identity"), ids = map(containers, "Id"),
            volumes = keys(found.volumes), empty = found.empty, exclude = found.exclude, omitted = found.omitted,
-           idle_data = idle_data }
+           idle_data = idle_data, idle = found.idle }
 end
 
 local function add_advice(member, project, is_stack, folder)
@@ -177,7 +185,9 @@ m.parse_member = func {
     compare_data(member, rows, found, containers)
     add_advice(member, project, is_stack, lib.first(rows, "known") or "")
     member.has_files = member.has_containers or found.written[1] ~= nil
-    member.idle = lib.some(sorted(values(found.idle)))
+    member.idle, member.emptied = lib.some(sorted(values(found.idle))), lib.some(places.list_emptied(found))
+    local missed = member.runs and not member.replaced and (member.unused or member.emptied)
+    member.missed = missed and text.few_names(missed) or nil
     member.refusal = member.has_files and find_refusal(member, rows, is_stack) or nil
     member.doubt = member.has_files and find_doubt(member, settings, containers, found.doubts) or nil
     member.untested = describe_reasons(to_map(filter(containers, lib.is_up), "service", function(container)

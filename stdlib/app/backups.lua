@@ -159,7 +159,8 @@ m.describe_doubt = func {
 }
 
 local function describe_change(member, backups)
-  if member.replaced then return text.few_names(member.replaced) .. " lacks the data of the last backup, so it can be empty." end
+  local replaced = member.replaced or member.emptied
+  if replaced then return text.few_names(replaced) .. " lacks the data of the last backup, so it can be empty." end
   if member.unused then return "No container mounts " .. text.few_names(member.unused) .. ", which the last backup has." end
   local is_foreign = backups.restores and member.origins and not contains(member.origins, backups.restores.origin)
   return is_foreign and "The newest backup is of other data, so this machine's can be empty or old." or nil
@@ -177,7 +178,7 @@ m.plan_copy = func {
     notes[#notes + 1] = not backups.is_local and not has_room and "The pause includes the upload of the last changes, because " ..
       "no local copy fits into " .. member.root .. "." or nil
     notes[#notes + 1] = describe_outside(sizes, member.root, member.layout.project or "")
-    notes[#notes + 1] = member.idle and "It also has " .. text.names(member.idle) .. ", which no container mounts."
+    notes[#notes + 1] = member.idle and "It also has " .. text.names(member.idle) .. ", which no container of the project mounts."
     notes[#notes + 1] = member.lacking and "The backup lacks " .. member.lacking .. "."
     notes[#notes + 1] = member.failing and "Now, " .. table.concat(member.evidence, ", ") .. "."
     return { mode = not backups.is_local and has_room and "staged" or "direct", notes = notes,

@@ -66,7 +66,9 @@ m.describe_new_failures = func {
     if working[1] and (member.unreachable or member.role == "unknown") then
       return "quorate cannot see whether the application works after the backup. Run diagnose."
     end
-    local failing = filter(lib.facts(cluster, name).failing or list{}, function(service) return contains(working, service) end)
+    local failing = filter(lib.facts(cluster, name).failing or list{}, function(service)
+      return contains(working, service) and not contains(lib.facts(cluster, name).finished or {}, service) -- a job
+    end)
     return failing[1] and library "common/text".names(failing) .. " worked before the backup. Now, " ..
       table.concat(lib.facts(cluster, name).evidence, ", ") .. ". Run diagnose."
   end,

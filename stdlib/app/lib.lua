@@ -102,6 +102,15 @@ function lib.is_current(container)
   return not lib.is_former(container) and (lib.is_up(container) or not lib.label(container, "swarm.task.id"))
 end
 
+-- The names of the networks that the services of the record need, and whose settings it lacks.
+function lib.list_lost_networks(record)
+  local names = list{}
+  for _, container in ipairs(filter(record.containers, function(one) return contains(record.expected, one.service) end)) do
+    names = concat(names, keys(not record.stack and container.NetworkSettings.Networks or {}))
+  end
+  return filter(unique(names), function(name) return not record.networks[name] end)
+end
+
 function lib.is_anonymous(volume) return #volume == 64 and not string.find(volume, "%X") end
 
 function lib.has_socket(container)
@@ -167,7 +176,14 @@ function lib.list_known(layout, record, origins)
   local awaited = filter(layout.idle_data or list{}, function(row)
     return contains(record.expected, string.match(row[2], "^[^:]*"))
   end)
-  return concat(list{ { "known", layout.project or "" }, concat("origins", origins) }, layout.data, awaited,
+  local more = list{}
+  for identity, name in pairs(layout.idle or {}) do
+    more[#more + 1] = contains(record.tool_volumes or {}, name) and { "tools", name, identity } or nil
+  end
+  for _, container in ipairs(record.containers or {}) do
+    for _, target in ipairs(container.copied or {}) do more[#more + 1] = { "copied", container.Name, target } end
+  end
+  return concat(list{ { "known", layout.project or "" }, concat("origins", origins) }, layout.data, awaited, more,
                 list_rows("runs", record.expected), list_rows("broken", broken),
                 list_rows("compose", record.compose_files or list{}))
 end

@@ -178,6 +178,16 @@ test("a path that is missing or unknown is a lack, unless it is optional or a la
   end
 end)
 
+test("a default is named if a variable of the shell could lead out of the backup", function()
+  local function lacks(path, env)
+    return (select(2, walk { ["/p/compose.yaml"] = '{ "services": { "web": { "env_file": "' .. path .. '" } } }',
+                             ["/p/.env"] = env, ["/keys/dev"] = "", ["/p/dev"] = "" }))
+  end
+  same("/keys/${STAGE:-dev}", lacks "/keys/${STAGE:-dev}")
+  same("", lacks("/keys/${STAGE:-dev}", "STAGE=dev"))
+  same("", lacks "${STAGE:-dev}")
+end)
+
 test("a file that is unreadable or remote can have more services", function()
   for _, text in ipairs { "{", '{ "include": ["oci://ann:key@example.org/a"] }', '{ "include": ["gone.yaml"] }' } do
     local _, lacking, found = walk { ["/p/compose.yaml"] = text }
@@ -196,7 +206,7 @@ test("a service inherits its files, secrets and mounts, also in a circle", funct
     ["/base/e"] = "", ["/p/b"] = "" }
   same("/base/base.yaml /base/e /p/b /p/compose.yaml", files)
   same("/c /run/secrets/key", words(E.unique(found.services.web.copied)))
-  same("/base/d v", words(E.unique(E.map(found.services.web.mounts, function(mount) return mount.path or mount.volume end))))
+  same("/base/d v own", words(E.unique(E.map(found.services.web.mounts, function(mount) return select(2, next(mount)) end))))
 end)
 
 test("a restore replaces the files of the project, and only fills in a shared one", function()

@@ -104,11 +104,18 @@ copy_while_running() {
   mark_changed "$home/stamp"
 }
 
+list_writing_jobs() {
+  # shellcheck disable=SC2016 # a template
+  list_jobs | select_running |
+    xargs -r docker container inspect -f '{{range .Mounts}}{{if .RW}}{{println $.ID}}{{end}}{{end}}' 2>/dev/null |
+    grep . | sort -u
+}
+
 # Prints what must not change during the pause.
 print_instant() {
   containers=$(list_containers | sort)
   echo "$containers"
-  { echo "$containers" | grep -vxFf expected; cat writers; } |
+  { echo "$containers" | grep -vxFf expected; cat writers; list_writing_jobs; } |
     xargs -r docker container inspect -f '{{.Name}} {{.State.Status}} {{.State.StartedAt}}' 2>&1 || true
   while IFS= read -r path; do printf '%s\n' "$(read_identity "$path" 2>&1) $path"; done <written
 }
@@ -255,6 +262,7 @@ if [ "$MODE" = staged ]; then upload; else add_tag; fi
 [ "$backup" ] || fail_with_errors "the repository does not list it"
 forget_drafts
 rm unfinished
+exec 8>&- # the next application need not wait for the health checks
 wait "$health_watch"
 report
 [ -z "$doubt" ] || fail "The snapshot $backup is doubtful, and no backup, because ${doubt% }. Try again"

@@ -45,10 +45,11 @@ mount$tab{{\$name}}$tab{{.Type}}$tab{{.Source}}$tab{{.Target}}$tab{{.ReadOnly}}
 
 list_rows() { printf '%s\n' "$rows" | sed -n "s/^$1$tab\\(.\\)/\\1/p" | sort -u; }
 
-# Whether a container of another application mounts the volume.
-is_lent() {
-  docker ps -a -f "volume=$1" --format '{{.Label "com.docker.compose.project"}}{{.Label "com.docker.stack.namespace"}}.' |
-    grep -qvxF "$APP."
+# Prints a row for each container of another application that mounts the volume, and whether it can write there now.
+print_borrowers() {
+  docker ps -aq -f "volume=$1" | xargs -r docker container inspect -f "{{if and (ne $(label compose.project) \"$APP\") \
+(ne $(label stack.namespace) \"$APP\")}}{{range .Mounts}}{{if eq .Name \"$1\"}}lent$tab$1$tab{{and .RW \$.State.Running}}
+{{end}}{{end}}{{end}}"
 }
 
 print_volumes() {
@@ -57,7 +58,7 @@ print_volumes() {
     docker volume ls -q -f "label=com.docker.stack.namespace=$APP") || return
   for name in $own; do
     print_row own "$name"
-    list_rows uses | grep -qxF "$name" || ! is_lent "$name" || print_row lent "$name"
+    list_rows uses | grep -qxF "$name" || print_borrowers "$name" || return
   done
   printf '%s\n' "$present" | grep -xF -e "$(list_rows uses)" -e "$own" | xargs -r docker volume inspect -f \
     "volume$tab{{.Name}}$tab{{.Driver}}$tab{{.Mountpoint}}$tab{{index .Options \"type\"}}$tab{{index .Options \"device\"}}

@@ -1,5 +1,6 @@
 local machine, obstacles, stack = library "app/machine", library "app/obstacles", library "app/stack"
 local decision, images, text = library "app/decision", library "app/images", library "common/text"
+local lib = library "app"
 
 local network_settings = { "Driver", "IPAM", "Options", "Labels", "Internal", "Attachable", "EnableIPv6", "EnableIPv4" }
 
@@ -13,6 +14,36 @@ local function create_network(m, name, network)
   return "The network " .. name .. " has another subnet than in the backup."
 end
 
+-- Compose takes a network with these labels for its own. → a question, or ""
+local function replace_lost_networks(m, record)
+  local names = filter(lib.list_lost_networks(record), function(name) return not m:get("/networks/" .. name) end)
+  for _, name in ipairs(names) do
+    create_network(m, name, { Labels = { ["com.docker.compose.project"] = m.job.project,
+                                         ["com.docker.compose.network"] = lib.short_name(m.job.project, name) } })
+  end
+  return names[1] and "The backup lacks the settings of the network " .. text.names(names) .. ", so quorate has created it " ..
+    "with the defaults. If it needs others, such as `internal` or a subnet, create it again with these first. " or ""
+end
+
+local function list_config_files(containers)
+  return unique(concat(list{}, table.unpack(map(containers, function(one) return lib.list_files(one, "config_files") end))))
+end
+
+-- The services and the Compose files that the project has got since the backup. → sentences
+local function describe_additions(m, record)
+  local present, notes = filter(m:list(), lib.is_current), list{}
+  local saved_services, saved_files = map(record.containers, "service"), list_config_files(record.containers)
+  local services = filter(unique(map(filter(present, lib.is_up), "service")), function(service)
+    return not contains(saved_services, service) and not contains(record.expected, service)
+  end)
+  local files = filter(list_config_files(present), function(path) return not contains(saved_files, path) end)
+  notes[#notes + 1] = services[1] and "The backup has no service " .. text.names(sorted(services)) .. ", so the restore " ..
+    "ends it. Its volumes stay. If you need it, deploy it again."
+  notes[#notes + 1] = files[1] and "Compose has read " .. text.names(files) .. " only since the backup. With such a file, " ..
+    "docker compose up can start newer programs on the restored data."
+  return notes
+end
+
 return action(machine.declare {
   summary = "Check that the fetched backup fits this machine, decide what happens to each path, and create the networks, " ..
     "volumes and secrets that are missing",
@@ -21,10 +52,10 @@ return action(machine.declare {
   outputs = { doubt = "what a person must decide, or empty", kept = "what differs from the backup" },
   run = function(ctx, with, m)
     local record = m:read_record()
-    obstacles.refuse(m, record)
+    local turned = obstacles.refuse(m, record)
     local obstacle = record.stack and stack.find_obstacle(m, record)
     if obstacle then ctx.fail("On " .. with.job.node .. ": " .. obstacle) end
-    local notes = record.stack and stack.prepare(m, record) or list{}
+    local notes = concat(turned, record.stack and stack.prepare(m, record) or list{})
     for name, network in pairs(record.networks) do
       if not m:get("/networks/" .. name) then notes[#notes + 1] = create_network(m, name, network) end
     end
@@ -35,12 +66,15 @@ return action(machine.declare {
       end
     end
     local difference, lacks = decision.make(m, record.layout)
-    notes[#notes + 1] = difference
-    if difference then ctx.log(difference) end
+    for _, note in ipairs(concat(list{ difference }, describe_additions(m, record))) do
+      notes[#notes + 1] = note
+      ctx.log(note)
+    end
     local full = filter(record.layout.places, function(place) return place.is_written and place.has_files end)
     local names = map(full, function(place) return place.volume or place.target end)
     local newer = names[1] and not with.had_data and with.job.node .. " has files in " .. text.few_names(names) ..
       ", which can be newer than the backup. The restore moves them aside. " or ""
-    return { kept = table.concat(notes, "\n"), doubt = newer .. lacks .. images.describe_others(record) }
+    return { kept = table.concat(notes, "\n"),
+             doubt = newer .. lacks .. replace_lost_networks(m, record) .. images.describe_others(record) }
   end,
 })

@@ -119,7 +119,7 @@ return action(machine.declare {
              doubt = { type = "string", description = "why the plan calls the snapshot doubtful" } },
   run = function(ctx, with, m)
     local member = with.member
-    local has_doubt = member.doubt or (member.replaced or member.unused) and not with.accept_new
+    local has_doubt = member.doubt or (member.replaced or member.unused or member.emptied) and not with.accept_new
     if not member.has_files or member.refusal or has_doubt and not with.doubt then
       ctx.fail("The application has changed since the plan. Start this runbook again")
     end
@@ -134,6 +134,12 @@ return action(machine.declare {
                      architecture = m.info.Architecture, address = with.job.address, digests = digests,
                      compose_files = unique(defined.compose_files) }
     for _, name in ipairs(layout.volumes) do record.volumes[name] = get_present(m, "/volumes/" .. name) end
+    record.tool_volumes = keys(filter(record.volumes, function(volume)
+      return defined.volumes[(volume.Labels or {})["com.docker.compose.volume"] or ""]
+    end))
+    for _, name in ipairs(lib.list_lost_networks(record)) do
+      defined.lacking["the settings of the network " .. name] = "it was removed while its containers were stopped"
+    end
     local lacking = concat(list_lacking(m, member, containers), lib.list_reasons(defined.lacking), unsaved)
     for _, service in ipairs(not objects and containers[1] and expected or {}) do
       local has_container = any(containers, function(container) return container.service == service end)

@@ -1,6 +1,7 @@
 -- The former containers stay until the restored ones work. They lose their restart policies, so no boot starts them.
 
 local machine, obstacles, project = library "app/machine", library "app/obstacles", library "app/project"
+local lib = library "app"
 local stack, startup = library "app/stack", library "app/startup"
 
 -- Swarm deletes the anonymous volumes of a removed task, unless another container has them.
@@ -45,7 +46,7 @@ return action(machine.declare {
     if with.only_restored and not former then return end
     if not former then
       local record = m:read_record()
-      obstacles.refuse(m, record)
+      obstacles.refuse(m, record, lib.column(lib.read_rows(m:read(m.work .. "/places") or ""), "replace"))
       former = { containers = filter(m:list(), lib.is_current), services = map(stack.list_services(m), "Spec"),
                  tags = project.read_tags(m, record) }
       m:write(m.former_file, json.encode(former, { indent = true }))

@@ -72,6 +72,9 @@ end
 local function resolve_needed(walk, scope, written)
   local path, name = resolve(scope, written)
   if not path then walk.lacking[name] = "Compose reads it, but quorate cannot resolve this path" end
+  if path and not lib.is_within(path, walk.folder) and variables.has_default(written, scope.variables) then
+    walk.lacking[show(written)] = "the backup has only " .. path .. ", but your shell can set this variable"
+  end
   return path
 end
 
@@ -167,7 +170,7 @@ local function list_copied(walk, service)
   return targets
 end
 
--- → { path }, { volume } for an external one, { unresolved }, or nil for a mount whose data Compose owns
+-- → { path }, { volume } for an external one, { own } with the key of another volume, or { unresolved }
 local function describe_mount(walk, entry)
   local source, is_bind = as_map(entry.value).source, as_map(entry.value).type == "bind"
   if type(entry.value) == "string" then
@@ -181,9 +184,27 @@ local function describe_mount(walk, entry)
     return { path = path, unresolved = name }
   end
   local declared = walk.volumes[source or ""]
-  if not (declared and declared.value.external) then return nil end
+  if not (declared and declared.value.external) then return declared and { own = source } end
   local name = tostring(declared.value.name or as_map(declared.value.external).name or source)
   return { volume = variables.expand(name, declared.scope.variables) or name }
+end
+
+-- Compose also reads the .env of the folder in which it was called, which no label names. With COMPOSE_FILE, this can be a
+-- folder above the project's (https://docs.docker.com/compose/how-tos/environment-variables/variable-interpolation/).
+local function read_callers_variables(walk, origin, outer)
+  local folder = origin.folder
+  while not origin.env_files[1] and folder ~= "/" do
+    folder = lib.join(folder, "..")
+    local path, found = lib.join(folder, ".env"), copy(outer)
+    variables.parse((walk.read(path, true) or {}).text or "", found, outer)
+    local first = string.match(found.COMPOSE_FILE or "", "^[^:;,]+")
+    if first and lib.join(folder, first) == origin.config_files[1] then
+      table.insert(walk.main_files, path)
+      open(walk, path, { wants_text = true })
+      return found
+    end
+  end
+  return outer
 end
 
 -- `origin`: { project, folder, config_files, env_files } from the labels of a container. The result has:
@@ -193,9 +214,9 @@ end
 --   is_complete  false if the project can have more services
 function compose.walk(read, origin)
   local walk = { read = read, files = list{}, lacking = {}, documents = {}, visited = {}, is_complete = true,
-                 services = {}, secrets = {}, configs = {}, volumes = {},
+                 services = {}, secrets = {}, configs = {}, volumes = {}, folder = origin.folder,
                  main_files = concat(origin.config_files, origin.env_files) }
-  local outer = { COMPOSE_PROJECT_NAME = origin.project, PWD = origin.folder }
+  local outer = read_callers_variables(walk, origin, { COMPOSE_PROJECT_NAME = origin.project, PWD = origin.folder })
   read_project(walk, origin.config_files, create_scope(walk, origin.folder, origin.env_files, outer), 0)
   local services = map(walk.services, function(service)
     open_settings(walk, concat(service.env_file, service.label_file))

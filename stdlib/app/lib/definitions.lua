@@ -57,18 +57,21 @@ local function walk_all(m, containers)
   return walks, values(by_origin), read
 end
 
--- Without its Compose files, only the usual folder shows the secrets of a container.
 local function list_added_secrets(m, container)
   return lines(m:ask_script([[docker diff "$1" | sed -n 's,^A \(/run/secrets/[^/]*\)$,\1,p']], container.Id))
 end
 
-local function save_copied(m, container, walk, lacking)
-  local targets = (walk.services[container.service] or {}).copied or list{}
-  if not walk.is_complete then targets = unique(concat(targets, list_added_secrets(m, container))) end
-  local saved = filter(targets, function(target)
+-- The Compose files can be newer than the container. So the usual folder and the last backup show further files.
+local function save_copied(m, container, walk, known, lacking)
+  local defined = (walk.services[container.service] or {}).copied or list{}
+  local earlier = map(filter(known, function(row) return row[1] == container.Name end), function(row) return row[2] end)
+  local saved = filter(unique(concat(defined, earlier, list_added_secrets(m, container))), function(target)
     if any(container.Mounts, function(mount) return lib.is_within(target, mount.Destination) end) then return false end
     local _, _, status = m:request("HEAD", "/containers/" .. container.Id .. "/archive?path=" .. docker.quoted(target))
-    if status == 404 then return false end -- the container is older than this entry
+    if status == 404 and contains(defined, target) then
+      lacking[target .. " of " .. container.service] = "its container is older than this entry, and can have another file"
+    end
+    if status == 404 then return false end
     local folder = m.work .. "/quorate/copied" .. container.Name
     if m:try { "sh", "-ec", save_script, "sh", folder, container.Id, target }.ok then return true end
     lacking[target .. " of " .. container.service] = "Docker does not return this file"
@@ -86,11 +89,12 @@ local function name_idle_data(m, layout, read, service, mounts, lacking)
   end
 end
 
--- Adds places to the layout, and `copied` to the containers. → { paths, lacking, compose_files, services }. `paths` are the
--- further ones for restic. `services` is a set, or nil if it is not known
+-- Adds places to the layout, and `copied` to the containers. → { paths, lacking, compose_files, services, volumes }.
+-- `paths` are the further ones for restic. `services` is a set, or nil if it is not known. `volumes` has the keys that they mount
 function definitions.record(m, layout, containers)
   local walk_of, walks, read = walk_all(m, containers)
-  local found = { paths = list{}, lacking = {}, compose_files = list{}, services = {} }
+  local found = { paths = list{}, lacking = {}, compose_files = list{}, services = {}, volumes = {} }
+  local known = lib.read_rows(m:read(m.home .. "/known") or "").copied or list{}
   for _, walk in ipairs(walks) do
     for name, reason in pairs(walk.lacking) do found.lacking[name] = reason end
     for _, file in ipairs(walk.files) do
@@ -99,12 +103,13 @@ function definitions.record(m, layout, containers)
     end
     for name, service in pairs(walk.services) do
       found.services[name] = true
+      for _, mount in ipairs(filter(service.mounts, "own")) do found.volumes[mount.own] = true end
       local is_idle = not any(containers, function(container) return container.service == name end)
       if is_idle then name_idle_data(m, layout, read, name, service.mounts, found.lacking) end
     end
   end
   for _, container in ipairs(containers) do
-    if walk_of[container.Id] then save_copied(m, container, walk_of[container.Id], found.lacking) end
+    if walk_of[container.Id] then save_copied(m, container, walk_of[container.Id], known, found.lacking) end
   end
   if not (walks[1] and all(walks, "is_complete")) then found.services, found.compose_files = nil, list{} end
   return found

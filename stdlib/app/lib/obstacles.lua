@@ -25,12 +25,22 @@ function obstacles.list_others(m)
   end)
 end
 
--- The mount of this running container that is above or below the place. Monitors mount the folders of the whole machine.
-function obstacles.find_overlap(other, path, volume, root)
-  return other.State == "running" and find(other.Mounts or {}, function(mount)
+-- The mount of this container that is above or below the place. Monitors mount the folders of the whole machine.
+local function find_mount(other, path, volume, root)
+  return find(other.Mounts or {}, function(mount)
     if mount.Name then return mount.Name == volume end
     return mount.Type == "bind" and not places.is_shared(mount.Source, root) and
       (lib.is_within(mount.Source, path) or lib.is_within(path, mount.Source))
+  end)
+end
+
+function obstacles.find_overlap(other, ...) return other.State == "running" and find_mount(other, ...) end
+
+-- Another application can take over a volume without a container after the backup.
+local function is_taken_over(m, place, others)
+  return place.idle_volume and not place.is_mounted and any(others, function(other)
+    return (other.Labels or {})["com.docker.compose.project"] ~= m.job.project and
+      find_mount(other, place.target, place.idle_volume, m.root) ~= nil
   end)
 end
 
@@ -78,15 +88,26 @@ local function check_place(m, place, rows, others)
   return found
 end
 
+-- Returns a sentence for each link that leads elsewhere now. One that only leads Compose to a shared file is no obstacle.
+local function check_links(layout, rows)
+  local found, notes = list{}, list{}
+  for link, path in pairs(layout.links) do
+    if rows.files[link].state ~= "missing" and rows.files[link].path ~= rows.files[path].path then
+      local is_shared = not layout.sources[link] and any(layout.places, function(place)
+        return place.path == path and place.kind == "file" and not place.replace
+      end)
+      table.insert(is_shared and notes or found, link .. " led to " .. path .. " at the time of the backup" ..
+                   (is_shared and ", and keeps its new target." or ". Move it away."))
+    end
+  end
+  return found, notes
+end
+
 local function check_sources(m, record, rows)
   local found = list{}
   for _, source in ipairs(list_foreign_sources(record)) do
     found[#found + 1] = rows.files[source].state == "missing" and "A container needs " .. source .. ", which is neither in " ..
       "the backup nor on this machine. Mount it, or create it." or nil
-  end
-  for link, path in pairs(record.layout.links) do
-    local is_other = rows.files[link].state ~= "missing" and rows.files[link].path ~= rows.files[path].path
-    found[#found + 1] = is_other and link .. " led to " .. path .. " at the time of the backup. Move it away." or nil
   end
   for name, volume in pairs(record.volumes) do
     local present = record.layout.sources[name] and m:get("/volumes/" .. name)
@@ -119,21 +140,26 @@ local function check_ports(m, record, container, rows, others, own_ports)
   return found
 end
 
--- Fails the action if there is an obstacle. The places of the record get their `target`.
-function obstacles.refuse(m, record)
+-- Fails the action if there is an obstacle. The places of the record get their `target`. They can lose `replace`, unless their
+-- path is among the `decided` ones. → notes
+function obstacles.refuse(m, record, decided)
   local first = record.containers[1] -- a backup of 0.8.0 has the name of its project only here
   local renaming = lib.describe_renaming(lib.label(first, "stack.namespace") or lib.label(first, "compose.project"),
                                          m.job.project, trim(m:read(m.work .. "/fetched") or "BACKUP"))
   if renaming then m.ctx.fail(renaming) end
   local rows = examine(m, record)
   local others, own_ports = obstacles.list_others(m), {}
-  local found = concat(images.list_absent(record), check_sources(m, record, rows))
+  local found, notes = check_links(record.layout, rows)
+  found = concat(images.list_absent(record), check_sources(m, record, rows), found)
   for _, container in ipairs(filter(m:list(), lib.is_up)) do
     for _, bindings in pairs(container.HostConfig.PortBindings or {}) do
       for _, binding in ipairs(bindings) do own_ports[binding.HostPort] = true end
     end
   end
-  for _, place in ipairs(record.layout.places) do found = concat(found, check_place(m, place, rows, others)) end
+  for _, place in ipairs(record.layout.places) do
+    if is_taken_over(m, place, others) and not contains(decided or {}, place.path) then place.replace = nil end
+    found = concat(found, check_place(m, place, rows, others))
+  end
   for _, container in ipairs(record.containers) do
     if any(others, function(other) return contains(other.Names, container.Name) end) then
       found[#found + 1] = "Another container has the name " .. lib.name_of(container) .. ". Rename it."
@@ -143,6 +169,7 @@ function obstacles.refuse(m, record)
     end
   end
   if found[1] then m.ctx.fail("On " .. m.job.node .. ": " .. table.concat(unique(found), " ")) end
+  return notes
 end
 
 return obstacles

@@ -87,6 +87,8 @@ local function add_mount(found, service, mount)
     obstacle = "on another storage"
   elseif not service and lib.find_missing_disks(found.rows, file.path)[1] then
     obstacle = "on a disk that is not mounted"
+  elseif mount.is_busy then
+    obstacle = "in use by another application, which quorate cannot pause"
   elseif not is_own and places.is_shared(file.path, found.root) then
     obstacle = "a folder of the machine"
   elseif file.kind == "missing" or file.kind == "unreadable" then
@@ -101,9 +103,11 @@ local function add_mount(found, service, mount)
   if obstacle then
     found.lacking[name] = obstacle
   else
-    local is_of_project = name ~= lib.short_name(found.name, name) or found.project and lib.is_within(file.path, found.project)
-    add_place(found, source, file, { volume = is_own and mount.Name, is_written = mount.RW,
-                                     replace = not mount.is_shared and (mount.RW or is_of_project) })
+    local is_inside = found.project and lib.is_within(file.path, found.project)
+    local replace = service and (mount.RW or is_inside or name ~= lib.short_name(found.name, name)) or
+      not service and not mount.is_lent and (is_own or is_inside)
+    add_place(found, source, file, { volume = is_own and mount.Name, is_written = mount.RW, replace = replace,
+                                     is_mounted = service ~= nil, idle_volume = not service and name })
     if not service then found.idle[file.identity] = name end
     found.sources[mount.Name or source], found.empty[mount.Name or source] = file.path, nil
     entry.path = mount.RW and file.kind == "folder" and file.path or nil
@@ -130,8 +134,9 @@ local function add_idle_data(found, rows, users)
   end
   for _, name in ipairs(lib.column(rows, "own")) do
     if found.volumes[name] and not used[name] then
-      local mount = { Type = "volume", Name = name, RW = true, excluded_as = excluded_as[name],
-                      is_shared = contains(lib.column(rows, "lent"), name) }
+      local borrowers = filter(rows.lent or list{}, function(row) return row[1] == name end)
+      local mount = { Type = "volume", Name = name, RW = true, excluded_as = excluded_as[name], is_lent = borrowers[1] ~= nil,
+                      is_busy = any(borrowers, function(row) return row[2] == "true" end) }
       if not lib.is_anonymous(name) then add_mount(found, nil, mount) end
       if not found.sources[name] then found.volumes[name] = nil end -- a restore needs neither it nor its driver
     end
@@ -197,6 +202,16 @@ function places.choose(users, rows, name, settings)
   found.places = values(filter(found.by_path, function(place) return not find_place_above(found, place.path, "replace") end))
   found.written = values(filter(found.by_path, "is_written"))
   return found
+end
+
+-- The volumes without a container that the last backup has, and that are gone or new. The row `tools` is from lib.list_known.
+function places.list_emptied(found)
+  local present = values(map(found.by_path, "identity"))
+  return map(filter(found.rows.tools or list{}, function(row)
+    local name, identity = table.unpack(row)
+    local is_named = found.lacking[name] or is_excluded(found, { name, lib.short_name(found.name, name) })
+    return not (is_named or contains(present, identity))
+  end), lib.key_of)
 end
 
 -- The Compose files of an excluded project stay in the backup.

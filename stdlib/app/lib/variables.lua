@@ -28,6 +28,14 @@ function variables.expand(text, values)
   end
 end
 
+-- Whether the text depends on a variable that no file sets.
+function variables.has_default(text, values)
+  for name in string.gmatch(text, "%${([%a_][%w_]*):?[-+]") do
+    if values[name] == nil then return true end
+  end
+  return false
+end
+
 local function parse_value(text, values)
   local literal = string.match(text, "^'([^']*)'")
   if literal then return literal end

@@ -82,6 +82,75 @@ load app
 	same new docker_on node1 run --rm -v shop_books:/books shop cat /books/file
 }
 
+@test "a restore leaves a volume that was taken over after the backup, and the shared folder of one without a container" {
+	local own=(--label com.docker.compose.project=shop)
+	start_plain_shop node1
+	order node1 2
+	on node1 'mkdir /var/tmp/media; echo old >/var/tmp/media/file'
+	docker_on node1 volume create "${own[@]}" -o type=none -o o=bind -o device=/var/tmp/media shop_media
+	for name in books tools spool; do
+		docker_on node1 volume create "${own[@]}" "shop_$name"
+		docker_on node1 run --rm -v "shop_$name:/v" shop sh -c 'echo old >/v/file'
+	done
+	docker_on node1 run -d -v shop_spool:/v --entrypoint sleep shop 9999
+	back_up 'shop_spool (in use by another application'
+	on node1 'echo new >/var/tmp/media/file'
+	docker_on node1 run --name books -v shop_books:/b -v shop_spool:/s shop sh -c 'echo new | tee /b/file >/s/file'
+	docker_on node1 run --rm -v shop_tools:/t shop sh -c 'echo new >/t/file'
+	ends 0 'run app/restore --yes --discard node1' shop_books /var/tmp/media
+	for pair in media=new books=new spool=new tools=old; do
+		same "${pair#*=}" docker_on node1 run --rm -v "shop_${pair%=*}:/v" shop cat /v/file
+	done
+}
+
+@test "a restore names the service and the Compose file that are newer than the backup" {
+	start_plain_shop node1
+	order node1 2
+	back_up
+	on node1 "echo 'services: { billing: { image: shop, command: sleep 9999, init: true } }' >$folder/more.yaml"
+	compose node1 -f compose.yaml -f more.yaml up -d
+	ends 0 'run app/restore --yes --discard node1' 'no service billing' "Compose has read $folder/more.yaml"
+	ends 0 'run app/restore --yes --discard node1'
+	names_not "$screen" 'no service' 'Compose has read'
+}
+
+@test "a stopped project whose network was pruned comes back after a question" {
+	start_plain_shop node1
+	order node1 2
+	compose node1 stop
+	docker_on node1 network prune -f
+	back_up 'settings of the network shop_default'
+	ends 5 'run app/restore --yes --discard node1' 'created it with the defaults'
+	follow_to 0
+	compose node1 up -d
+	await_shop node1
+	same 2 count_orders node1
+}
+
+@test "copied files stay in the backup when the Compose file is newer than the container" {
+	start_shop node1 <<-'END'
+		services: { web: { configs: [{ source: colour, target: /etc/shop/colour }] } }
+		configs: { colour: { content: green } }
+	END
+	order node1 2
+	back_up
+	on node1 "sed -i s,/etc/shop/colour,/etc/colour, $folder/compose.override.yaml"
+	back_up '/etc/colour of web'
+	ends 0 'run app/restore --yes --discard node1'
+	same green in_web node1 cat /etc/shop/colour
+}
+
+@test "the .env above the project is saved, and a link to a shared file can get a new target" {
+	on node1 'mkdir -p /var/tmp/keys/{1,2}; cd /var/tmp/keys; echo A=1 >1/env; echo A=2 >2/env; ln -s 1 current'
+	start_shop node1 <<<'services: { web: { env_file: [/var/tmp/keys/current/env] } }'
+	order node1 2
+	on node1 'echo COMPOSE_FILE=shop/compose.yaml:shop/compose.override.yaml >/var/tmp/.env'
+	back_up
+	on node1 'rm /var/tmp/.env; ln -sfn 2 /var/tmp/keys/current'
+	ends 0 'run app/restore --yes --discard node1' 'keeps its new target'
+	on node1 'grep COMPOSE_FILE /var/tmp/.env && grep A=2 /var/tmp/keys/current/env'
+}
+
 @test "a backup of release 0.8.0 restores" {
 	rm -r "$repository"
 	on node1 cp /usr/bin/busybox /run

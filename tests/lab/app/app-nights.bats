@@ -72,6 +72,41 @@ volumes: { notes: {} }'
 	is_whole node1 2
 }
 
+@test "the volume of a tool must not come back empty, and a leftover may go" {
+	start_shop node1 <<-'END'
+		services: { ca: { image: shop, profiles: [tools], volumes: ['pki:/pki'] } }
+		volumes: { pki: {} }
+	END
+	compose node1 run --rm -T ca touch /pki/key
+	docker_on node1 volume create --label com.docker.compose.project=shop --label com.docker.compose.volume=old shop_old
+	back_up
+	docker_on node1 volume rm shop_old
+	back_up
+	docker_on node1 volume rm shop_pki
+	ends 0 diagnose 'no longer has the data of shop_pki'
+	doubts 'shop_pki lacks the data'
+	compose node1 run --rm -T ca true
+	doubts 'shop_pki lacks the data'
+	ends 0 'run app/backup --yes --input accept_new=true'
+	back_up
+}
+
+@test "a job can end during a backup, but not begin to write during the pause" {
+	start_shop node1 <<-'END'
+		services:
+		  report: { image: shop, entrypoint: [sh, -c, 'until [ -e /done ]; do sleep 0.1; done'], healthcheck: { disable: true } }
+	END
+	wrap_restic <<<'case $* in backup*draft*) docker exec shop-report-1 touch /done ;; esac >/dev/null 2>&1'
+	back_up
+	same exited state_of shop-report-1
+	wrap_restic <<-END
+		case \$* in backup*run=*)
+			DOCKER_CONFIG=/run/docker-config env -C $folder $("$root/tests/lab/compose") run -d --rm web sleep 99 ;;
+		esac >/dev/null 2>&1 8>&- 9>&-
+	END
+	ends 1 'run app/backup --yes' 'during the pause'
+}
+
 @test "a backup removes a stale lock, and waits for a live one" {
 	start_plain_shop node1
 	order node1 2

@@ -18,6 +18,8 @@ end_pause() { [ ! -e "$home/backup/paused" ] || sh -c "$unpause_script" unpause 
 
 is_pause_overdue() { [ "$(find "$home/backup/paused" ! -newermt now 2>/dev/null)" ]; }
 
+list_jobs() { docker ps -aq -f "label=com.docker.compose.project=$APP" -f label=com.docker.compose.oneoff=True; }
+
 # Both read the IDs of containers.
 select_running() {
   xargs -r docker container inspect -f '{{if eq .State.Status "running"}}{{.ID}}{{end}}' 2>/dev/null | grep . || true
@@ -28,8 +30,7 @@ pause_all() { { xargs -r -n 1 -P 8 docker pause >/dev/null; } 2>&1; }
 # also works after a kill of this script. The caller must check the result, because a container can end or start meanwhile.
 # The kernel can be "unable to freeze" a busy container at the first attempt (https://github.com/opencontainers/runc/pull/2774).
 begin_pause() {
-  pausing=$({ cat writers; docker ps -aq -f "label=com.docker.compose.project=$APP" -f label=com.docker.compose.oneoff=True; } |
-    select_running)
+  pausing=$({ cat writers; list_jobs; } | select_running)
   printf '%s\n' "$pausing" >paused
   touch -d "$((MAX_PAUSE + 15)) seconds" paused
   setsid sh -c "$timer_script" timer $((MAX_PAUSE + 3)) "$(stat -c %y paused)" "$unpause_script" \
