@@ -21,9 +21,7 @@ end
 -- The services that must run, and the jobs.
 local function list_expected(project, rows, containers)
   local removed, jobs = lib.column(rows, "removed"), list{}
-  local expected = filter(lib.column(rows, "runs"), function(service)
-    return not contains(removed, service) or any(containers, function(container) return container.service == service end)
-  end)
+  local expected = filter(lib.column(rows, "runs"), function(service) return not contains(removed, service) end)
   for _, row in ipairs(rows.service or {}) do
     local mode = json.decode(row[2])
     local is_lasting = (mode.Global or mode.Replicated and mode.Replicated.Replicas > 0) and row[3] ~= "none"
@@ -70,7 +68,7 @@ local function add_failures(member, rows, containers)
     if failed then logs[#logs + 1] = service .. " " .. failed.Id end
     if failed and current[1] and contains({ "exited", "created", "paused" }, failed.State.Status) then
       startable[#startable + 1] = service
-      if not contains({ 0, 137, 143 }, failed.State.ExitCode) or failed.State.OOMKilled then member.last_stop = "crash" end
+      if lib.has_crashed(failed) then member.last_stop = "crash" end
     end
   end
   for _, task in ipairs(rows.task or {}) do member.evidence[#member.evidence + 1] = task[2] ~= "" and task[2] or nil end
@@ -120,7 +118,7 @@ end
 local function find_doubt(member, settings, containers, doubts)
   if member.unmounted then return "The disk " .. member.unmounted[1] .. " is not mounted. Run diagnose." end
   if not containers[1] then return "The application has no container, so the snapshot has only its files. Run diagnose." end
-  if doubts[1] then return table.concat(unique(doubts), " ") end
+  if doubts[1] then return table.concat(sorted(unique(doubts)), " ") end
   local services = sorted(unique(concat(member.expected, map(containers, "service"))))
   local unknown = find(keys(settings.restore_check), function(service) return not contains(services, service) end)
   return unknown and "restore_check names " .. unknown .. ", but the services are " .. text.names(services) .. "."

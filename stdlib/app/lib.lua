@@ -97,6 +97,11 @@ function lib.is_former(container) return string.sub(container.Name, -#lib.former
 
 function lib.is_up(container) return contains({ "running", "paused", "restarting" }, container.State.Status) end
 
+-- The other statuses are those of `docker stop`.
+function lib.has_crashed(container)
+  return container.State.OOMKilled or not contains({ 0, 137, 143 }, container.State.ExitCode)
+end
+
 -- A swarm keeps the containers of its ended tasks.
 function lib.is_current(container)
   return not lib.is_former(container) and (lib.is_up(container) or not lib.label(container, "swarm.task.id"))
@@ -181,7 +186,8 @@ function lib.list_known(layout, record, origins)
     more[#more + 1] = contains(record.tool_volumes or {}, name) and { "tools", name, identity } or nil
   end
   for _, container in ipairs(record.containers or {}) do
-    for _, target in ipairs(container.copied or {}) do more[#more + 1] = { "copied", container.Name, target } end
+    local hash = lib.label(container, "compose.config-hash")
+    for _, target in ipairs(hash and container.copied or {}) do more[#more + 1] = { "copied", hash, target } end
   end
   return concat(list{ { "known", layout.project or "" }, concat("origins", origins) }, layout.data, awaited, more,
                 list_rows("runs", record.expected), list_rows("broken", broken),

@@ -158,13 +158,19 @@ test("variables are those of Compose", function()
   end
 end)
 
+test("the lines of a quoted value are no variables", function()
+  local values = {}
+  variables.parse('A=1\nKEY="begin \\"\nA=2\nend"\nB=3', values, {})
+  same("1 false 3", values.A .. " " .. tostring(values.KEY) .. " " .. values.B)
+end)
+
 test("an included file has its own folder and .env, and the outer variables count more", function()
   local files, lacking, found = walk {
     ["/p/.env"] = "NAME=outer", ["/db/.env"] = "NAME=inner\nOWN=own", ["/db/outer.env"] = "", ["/db/own.env"] = "",
     ["/p/compose.yaml"] = '{ "include": ["../db/compose.yaml", "compose.yaml"] }',
     ["/db/compose.yaml"] = '{ "services": { "db": { "env_file": ["$NAME.env", { "path": "$OWN.env" }] } } }' }
   same("/db/.env /db/compose.yaml /db/outer.env /db/own.env /p/.env /p/compose.yaml", files)
-  same("", lacking)
+  same("any other file for $NAME.env any other file for $OWN.env", lacking)
   assert(found.is_complete and found.services.db)
 end)
 
@@ -178,13 +184,14 @@ test("a path that is missing or unknown is a lack, unless it is optional or a la
   end
 end)
 
-test("a default is named if a variable of the shell could lead out of the backup", function()
+test("a path outside the project is named if a variable of the shell can change it", function()
   local function lacks(path, env)
     return (select(2, walk { ["/p/compose.yaml"] = '{ "services": { "web": { "env_file": "' .. path .. '" } } }',
                              ["/p/.env"] = env, ["/keys/dev"] = "", ["/p/dev"] = "" }))
   end
-  same("/keys/${STAGE:-dev}", lacks "/keys/${STAGE:-dev}")
-  same("", lacks("/keys/${STAGE:-dev}", "STAGE=dev"))
+  same("any other file for /keys/${STAGE:-dev}", lacks "/keys/${STAGE:-dev}")
+  same("any other file for /keys/$STAGE", lacks("/keys/$STAGE", "STAGE=dev"))
+  same("", lacks "/keys/dev")
   same("", lacks "${STAGE:-dev}")
 end)
 

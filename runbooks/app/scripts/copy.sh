@@ -182,7 +182,7 @@ retag_staged() {
 
 upload() {
   [ "$first_tag" = "$verdict" ] || retag_staged
-  [ ! "$was_unfinished" ] || restic unlock >/dev/null 2>&1 || true # the lock of a killed upload would block `restic forget`
+  [ ! "$was_unfinished" ] || remove_stale_locks # the lock of a killed upload would block `restic forget`
   for attempt in 1 2 3 4 5; do
     status=0
     # shellcheck disable=SC2086 # no word or one

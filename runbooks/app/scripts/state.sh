@@ -26,7 +26,8 @@ print_containers() {
 '"NetworkMode": {{json .NetworkMode}}}, {{end}}'\
 '"Config": {"Labels": { {{range $key, $value := .Config.Labels}}{{if eq (printf "%.11s" $key) "com.docker."}}'\
 '{{json $key}}: {{json $value}}, {{end}}{{end}}"": ""}}}'"{{range .Mounts}}
-{{if .Name}}uses$tab{{.Name}}{{else}}needs$tab{{.Source}}{{end}}{{end}}\
+{{if .Name}}uses$tab{{.Name}}{{else}}needs$tab{{.Source}}{{end}}{{if and .RW \$.State.Pid}}
+writes$tab{{\$.ID}}$tab{{\$.State.Pid}}$tab{{.Destination}}{{end}}{{end}}\
 {{\$folder := $(label compose.project.working_dir)}}{{with \$folder}}
 needs$tab{{.}}
 needs$tab{{.}}/.env{{end}}$(list_files config_files)$(list_files environment_file)"
@@ -67,11 +68,21 @@ needs$tab{{or (index .Options \"device\") .Mountpoint}}"
 
 print_path() {
   if facts=$(stat -L -c "%F$tab%m" "$1" 2>&1); then
-    facts=$facts$tab$(read_identity "$1")
+    facts=$facts$tab$(read_identity "$1")$tab$(stat -L -c %d:%i "$1")
   else
     case $facts in *'No such file'*) facts=missing ;; *) facts=unreadable ;; esac
   fi
   print_row path "$1" "$(realpath -m "$1")" "$facts"
+}
+
+# Prints the folder that each running container really has at a writable mount. A deleted folder has no links, and no files.
+# A mount point in mountinfo has no symbolic link, which would lead out of the container's root (proc(5)).
+print_seen() {
+  list_rows writes | while IFS=$tab read -r id pid target; do
+    cut -d ' ' -f 5 "/proc/$pid/mountinfo" | sed 's/\\040/ /g' | grep -qxF "$target" || continue
+    seen=$(stat -c '%h %d:%i' "/proc/$pid/root$target") || continue
+    [ "${seen% *}" = 0 ] || print_row sees "$id" "$target" "${seen#* }"
+  done 2>/dev/null
 }
 
 read_engine() { rows=$(print_containers && print_services) && rows="$rows
@@ -100,6 +111,7 @@ print_all() {
   done
   [ ! -e "$home/switch" ] || print_row restoring
   print_removed
+  print_seen
   if is_pause_overdue; then
     sed "s/^/overdue$tab/" "$home/backup/paused"
   elif [ -e "$home/backup/paused" ]; then

@@ -101,8 +101,7 @@ local function list_services(member, containers, defined, accept_new)
   local seen_running = unique(concat(member.expected, is_unseen and list_last_stopped(containers) or list{}))
   local expected = filter(seen_running, function(service)
     local own = filter(containers, function(container) return container.service == service end)
-    if accept_new and member.runs then return any(own, lib.is_up) end
-    return own[1] ~= nil or not defined or defined[service]
+    return any(own, lib.is_up) or not (accept_new and member.runs) and (not defined or defined[service])
   end)
   return expected, filter(expected, function(service)
     if member.runs then return not contains(member.failing or {}, service) end

@@ -61,7 +61,10 @@ local function describe(m, record, side, container)
   body.Image, body.MacAddress = record.images[container.Image], nil
   body.Labels = map(body.Labels, function() return "" end)
   body.Labels["quorate.side"], body.Labels["quorate.service"] = side.mark, container.service
-  if body.Healthcheck then body.Healthcheck.Interval, body.Healthcheck.StartInterval = check_interval, nil end
+  local check = table.concat((body.Healthcheck or {}).Test or {}, " ")
+  if body.Healthcheck and not contains(check, "kill") then -- `… || kill 1` must not come early
+    body.Healthcheck.Interval, body.Healthcheck.StartInterval = check_interval, nil
+  end
   if (container.HostConfig.Memory or 0) > 0 then limit = math.min(limit, container.HostConfig.Memory) end
   local host = { Mounts = list_mounts(m, record, container), Memory = limit, OomScoreAdj = 1000, CpuShares = 256,
                  LogConfig = { Type = "json-file", Config = { ["max-size"] = "10m" } } }
@@ -91,7 +94,10 @@ local function create(m, record, side, tested)
     local created, why = m:request("POST", request[1], request[2])
     if not created then return "Docker cannot create the side copy: " .. why end
   end
-  for _, container in ipairs(tested) do definitions.insert_copied(m, container, name_of(side, container)) end
+  for _, container in ipairs(tested) do
+    local problem = definitions.insert_copied(m, container, name_of(side, container))
+    if problem then return problem end
+  end
 end
 
 -- Returns the problem or nil, and whether the services have caused it.

@@ -57,16 +57,28 @@ local function walk_all(m, containers)
   return walks, values(by_origin), read
 end
 
+-- Without its Compose files, only the usual folder shows the secrets of a container.
 local function list_added_secrets(m, container)
   return lines(m:ask_script([[docker diff "$1" | sed -n 's,^A \(/run/secrets/[^/]*\)$,\1,p']], container.Id))
 end
 
--- The Compose files can be newer than the container. So the usual folder and the last backup show further files.
-local function save_copied(m, container, walk, known, lacking)
-  local defined = (walk.services[container.service] or {}).copied or list{}
-  local earlier = map(filter(known, function(row) return row[1] == container.Name end), function(row) return row[2] end)
-  local saved = filter(unique(concat(defined, earlier, list_added_secrets(m, container))), function(target)
-    if any(container.Mounts, function(mount) return lib.is_within(target, mount.Destination) end) then return false end
+-- Whether a mount has this file: the backup saves the mount, or Compose cannot have copied into it. /var/run is a link.
+local function is_mounted(layout, container, target)
+  local function resolve(path) return (string.gsub(path, "^/var/run/", "/run/")) end
+  return any(container.Mounts, function(mount)
+    local is_whole = layout.sources[mount.Name or mount.Source] or not mount.RW or mount.Type == "tmpfs"
+    local path, point = resolve(target), resolve(mount.Destination)
+    return path == point or is_whole and lib.is_within(path, point)
+  end)
+end
+
+-- The Compose files can be newer than the container. The last backup knows the files of a container with the same definition.
+local function save_copied(m, layout, container, walk, known, lacking)
+  local defined, hash = (walk.services[container.service] or {}).copied or list{}, lib.label(container, "compose.config-hash")
+  local earlier = map(filter(known, function(row) return row[1] == hash end), function(row) return row[2] end)
+  local added = not walk.is_complete and list_added_secrets(m, container) or list{}
+  local saved = filter(unique(concat(defined, earlier, added)), function(target)
+    if is_mounted(layout, container, target) then return false end
     local _, _, status = m:request("HEAD", "/containers/" .. container.Id .. "/archive?path=" .. docker.quoted(target))
     if status == 404 and contains(defined, target) then
       lacking[target .. " of " .. container.service] = "its container is older than this entry, and can have another file"
@@ -89,6 +101,14 @@ local function name_idle_data(m, layout, read, service, mounts, lacking)
   end
 end
 
+-- The services of stopped containers that the Compose files no longer have. `docker compose up` would not start them.
+function definitions.list_orphans(m, containers)
+  local _, walks = walk_all(m, containers)
+  return unique(map(filter(walks[1] and all(walks, "is_complete") and containers or list{}, function(container)
+    return not lib.is_up(container) and not any(walks, function(walk) return walk.services[container.service] end)
+  end), "service"))
+end
+
 -- Adds places to the layout, and `copied` to the containers. → { paths, lacking, compose_files, services, volumes }.
 -- `paths` are the further ones for restic. `services` is a set, or nil if it is not known. `volumes` has the keys that they mount
 function definitions.record(m, layout, containers)
@@ -109,15 +129,18 @@ function definitions.record(m, layout, containers)
     end
   end
   for _, container in ipairs(containers) do
-    if walk_of[container.Id] then save_copied(m, container, walk_of[container.Id], known, found.lacking) end
+    if walk_of[container.Id] then save_copied(m, layout, container, walk_of[container.Id], known, found.lacking) end
   end
   if not (walks[1] and all(walks, "is_complete")) then found.services, found.compose_files = nil, list{} end
   return found
 end
 
--- Gives a new container the files that Compose had copied into the recorded one.
+-- Gives a new container the files that Compose had copied into the recorded one. → a sentence if Docker refuses them
 function definitions.insert_copied(m, recorded, name)
-  if recorded.copied then m:run_script(insert_script, m.work .. "/quorate/copied" .. recorded.Name, name, recorded.copied) end
+  local folder = m.work .. "/quorate/copied" .. recorded.Name
+  local result = recorded.copied and m:try(concat("sh", "-ec", insert_script, "sh", folder, name, recorded.copied))
+  return result and not result.ok and recorded.service .. " lacks " .. table.concat(recorded.copied, ", ") ..
+    ", because Docker refuses the copy (" .. trim(result.stderr or "") .. ")." or nil
 end
 
 return definitions

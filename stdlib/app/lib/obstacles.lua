@@ -88,16 +88,16 @@ local function check_place(m, place, rows, others)
   return found
 end
 
--- Returns a sentence for each link that leads elsewhere now. One that only leads Compose to a shared file is no obstacle.
+-- Returns a sentence for each link that leads elsewhere now. One that only leads Compose to a file is no obstacle.
 local function check_links(layout, rows)
   local found, notes = list{}, list{}
   for link, path in pairs(layout.links) do
     if rows.files[link].state ~= "missing" and rows.files[link].path ~= rows.files[path].path then
-      local is_shared = not layout.sources[link] and any(layout.places, function(place)
-        return place.path == path and place.kind == "file" and not place.replace
+      local is_harmless = not layout.sources[link] and any(layout.places, function(place)
+        return place.path == path and place.kind == "file"
       end)
-      table.insert(is_shared and notes or found, link .. " led to " .. path .. " at the time of the backup" ..
-                   (is_shared and ", and keeps its new target." or ". Move it away."))
+      table.insert(is_harmless and notes or found, link .. " led to " .. path .. " at the time of the backup" ..
+                   (is_harmless and ", and keeps its new target." or ". Move it away."))
     end
   end
   return found, notes

@@ -27,7 +27,7 @@ local function read_files(rows)
                   unreadable = "unreadable" }
   local files = {}
   for _, row in ipairs(rows.path or {}) do
-    files[row[1]] = { path = row[2], kind = kinds[row[3]] or "other", disk = row[4], identity = row[5] }
+    files[row[1]] = { path = row[2], kind = kinds[row[3]] or "other", disk = row[4], identity = row[5], inode = row[6] }
   end
   return files
 end
@@ -64,7 +64,8 @@ end
 local function list_names(key) return { string.match(key, "^[^:]*"), key } end
 
 -- A mount without a service is that of a volume that no container of the project uses. `excluded_as` is its last key.
-local function add_mount(found, service, mount)
+-- `seen` is the inode of the folder that the running container has.
+local function add_mount(found, service, mount, seen)
   local source, is_own = mount.Source, false
   if mount.Type == "volume" then source, is_own = locate_volume(found.volumes[mount.Name]) end
   local file = found.files[source or ""]
@@ -99,6 +100,10 @@ local function add_mount(found, service, mount)
   if obstacle and mount.RW and service then
     local remedy = file and obstacle == file.kind and "Run diagnose." or "Move this data, or add " .. name .. " to `exclude`."
     table.insert(found.doubts, service .. " writes to " .. name .. ", which is " .. obstacle .. ". " .. remedy)
+  end
+  if not obstacle and file.kind == "folder" and seen and seen ~= file.inode then
+    table.insert(found.doubts, service .. " writes to another folder than " .. file.path .. ", which was mounted or replaced " ..
+      "after its start. Save its files from " .. mount.Destination .. " with tar in the container. Then restart it.")
   end
   if obstacle then
     found.lacking[name] = obstacle
@@ -187,11 +192,12 @@ function places.choose(users, rows, name, settings)
   local folder = found.files[named or ""]
   found.project = folder and folder.path ~= "/" and folder.path or nil
   found.exclude = resolve_exclusions(found, settings.exclude)
+  local seen = to_map(rows.sees or {}, function(row) return row[1] .. row[2] end, function(row) return row[3] end)
   for _, user in ipairs(users) do
     for _, mount in ipairs(user.Mounts) do
       -- Docker creates the volume of a service with its first task.
       local has_data = mount.Type ~= "tmpfs" and mount.Type ~= "image" and (mount.Type ~= "volume" or found.volumes[mount.Name])
-      if has_data then add_mount(found, user.service, mount) end
+      if has_data then add_mount(found, user.service, mount, seen[(user.Id or "") .. mount.Destination]) end
     end
     add_project_folder(found, lib.label(user, "compose.project.working_dir"))
   end

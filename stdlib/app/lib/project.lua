@@ -98,7 +98,7 @@ local function create(m, record, container, notes)
       m:post("/networks/" .. network .. "/connect", { Container = name, EndpointConfig = endpoint }, "connect " .. name)
     end
   end
-  definitions.insert_copied(m, container, name)
+  notes[#notes + 1] = definitions.insert_copied(m, container, name)
 end
 
 -- Returns sentences for the operator. If no container has started, an earlier attempt can have ended before their networks.

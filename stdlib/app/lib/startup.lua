@@ -78,8 +78,10 @@ local function await(s, services, runs_checks)
     if ctx.now() > deadline + (is_slow and slow_start_ms or 0) or is_final(s, container) then
       return problem.text .. (container and quote(s.m:ask_script(masking .. 'print_log "$1"', container.Id)) or "")
     end
-    if awaited ~= problem.service then ctx.progress("waiting for " .. problem.service) end
-    awaited = problem.service
+    local minutes = (ctx.now() - began) // 60000
+    local waiting = "waiting for " .. problem.service .. (minutes > 0 and string.format(", for %d min", minutes) or "")
+    if awaited ~= waiting then ctx.progress(waiting) end
+    awaited = waiting
     ctx.sleep(ctx.now() - began < 10000 and 0.15 or 0.5)
   end
 end

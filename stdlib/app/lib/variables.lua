@@ -28,14 +28,6 @@ function variables.expand(text, values)
   end
 end
 
--- Whether the text depends on a variable that no file sets.
-function variables.has_default(text, values)
-  for name in string.gmatch(text, "%${([%a_][%w_]*):?[-+]") do
-    if values[name] == nil then return true end
-  end
-  return false
-end
-
 local function parse_value(text, values)
   local literal = string.match(text, "^'([^']*)'")
   if literal then return literal end
@@ -44,9 +36,15 @@ end
 
 -- Adds the variables of a file such as .env to `values`, except those in `fixed`. A value that is not known is false.
 function variables.parse(text, values, fixed)
+  local open_quote
   for _, line in ipairs(lines((string.gsub(text, "^\xEF\xBB\xBF", "")))) do
     local name, value = string.match(string.gsub(line, "^%s*export%s", ""), "^%s*([%a_][%w_]*)%s*[=:]%s*(.*)")
-    if name and fixed[name] == nil then values[name] = parse_value(value, values) end
+    if open_quote then
+      open_quote = not contains(string.gsub(line, "\\.", "") .. "", open_quote) and open_quote
+    elseif name then
+      open_quote = string.match(value, "^(')[^']*$") or string.match(string.gsub(value, "\\.", ""), '^(")[^"]*$')
+      if fixed[name] == nil then values[name] = not open_quote and parse_value(value, values) end
+    end
   end
 end
 

@@ -140,6 +140,30 @@ load app
 	same green in_web node1 cat /etc/shop/colour
 }
 
+@test "a mounted secret and a former config are no copied files, and one in an excluded volume is" {
+	start_shop node1 <<-'END'
+		services:
+		  web: { configs: [{ source: colour, target: /cache/colour }], volumes: ['cache:/cache'] }
+		  tool: { image: shop, command: sleep 9999, init: true, healthcheck: { disable: true },
+		          configs: [{ source: colour, target: /etc/passwd }] }
+		  check: { image: shop, command: [sh, -c, 'sleep 2; touch /tmp/up; sleep 9999'], init: true,
+		           secrets: [{ source: token, target: /var/run/secrets/token }],
+		           healthcheck: { test: 'test -e /tmp/up || kill 1', interval: 4s } }
+		configs: { colour: { content: 'root:x:0:0:green:/:/bin/sh' } }
+		secrets: { token: { file: web.env } }
+		volumes: { cache: {} }
+	END
+	use_site node1 'exclude: [cache]'
+	back_up
+	on node1 "sed -i 's,configs: .*/etc/passwd }],read_only: true,' $folder/compose.override.yaml"
+	compose node1 up -d
+	back_up
+	names_not "$screen" token
+	compose node1 down -v
+	ends 0 'run app/restore --yes --discard node1'
+	in_web node1 grep green /cache/colour
+}
+
 @test "the .env above the project is saved, and a link to a shared file can get a new target" {
 	on node1 'mkdir -p /var/tmp/keys/{1,2}; cd /var/tmp/keys; echo A=1 >1/env; echo A=2 >2/env; ln -s 1 current'
 	start_shop node1 <<<'services: { web: { env_file: [/var/tmp/keys/current/env] } }'

@@ -72,6 +72,40 @@ volumes: { notes: {} }'
 	is_whole node1 2
 }
 
+@test "nothing starts the old container of a renamed service, and a restore starts a crashed service, but no stopped one" {
+	start_shop node1 <<-'END'
+		services:
+		  old: &tool { image: lab/sleep, init: true, restart: unless-stopped, volumes: ['./notes:/notes'] }
+		  stopped: *tool
+		  crashed: { image: shop, command: [sh, -c, 'until rm /tmp/end; do sleep 1; done; exit 3'], init: true }
+	END
+	compose node1 stop old
+	on node1 "sed -i 's/^  old:/  new:/' $folder/compose.override.yaml"
+	compose node1 up -d
+	compose node1 stop new
+	ends 0 'run app/start --yes' --remove-orphans
+	same running state_of shop-new-1
+	same exited state_of shop-old-1
+	order node1 2
+	back_up
+	ends 0 diagnose
+	compose node1 stop stopped
+	on node1 'docker exec shop-crashed-1 touch /tmp/end; docker wait shop-crashed-1'
+	back_up
+	ends 0 'run app/restore --yes --discard node1' 'as in the backup: stopped'
+	same created state_of shop-old-1
+	same created state_of shop-stopped-1
+	same running state_of shop-crashed-1
+}
+
+@test "a folder that the container does not see makes the backup doubtful, unless the container's own is deleted" {
+	start_shop node1 <<<'services: { tool: { image: lab/sleep, init: true, volumes: ["./notes:/my notes"] } }'
+	on node1 "mount -t tmpfs disk $folder/notes"
+	doubts "another folder than $folder/notes"
+	on node1 "umount $folder/notes; rmdir $folder/notes; mkdir $folder/notes"
+	back_up
+}
+
 @test "the volume of a tool must not come back empty, and a leftover may go" {
 	start_shop node1 <<-'END'
 		services: { ca: { image: shop, profiles: [tools], volumes: ['pki:/pki'] } }
@@ -122,6 +156,13 @@ volumes: { notes: {} }'
 	once waiting 120 says waiting 'Waiting for another program'
 	same running state_of shop-web-1
 	on node1 'kill -9 $(cat /run/holder)'
+	sleep 8 # a program in a container would look the same
+	same 1 count ls "$repository/locks"
+	on node1 'install /dev/stdin /usr/local/sbin/date' <<-'END'
+		#!/bin/sh
+		[ "$*" != +%s ] || set -- -d '11 minutes' +%s
+		exec /usr/bin/date "$@"
+	END
 	quorate_end waiting
 	exits waiting 0
 	same 1 count_backups
