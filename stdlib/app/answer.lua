@@ -21,7 +21,9 @@ end
 -- The services that must run, and the jobs.
 local function list_expected(project, rows, containers)
   local removed, jobs = lib.column(rows, "removed"), list{}
-  local expected = filter(lib.column(rows, "runs"), function(service) return not contains(removed, service) end)
+  local expected = filter(lib.column(rows, "runs"), function(service)
+    return not contains(removed, service) or any(containers, function(container) return container.service == service end)
+  end)
   for _, row in ipairs(rows.service or {}) do
     local mode = json.decode(row[2])
     local is_lasting = (mode.Global or mode.Replicated and mode.Replicated.Replicas > 0) and row[3] ~= "none"
@@ -105,6 +107,17 @@ local function compare_data(member, rows, found, containers)
   member.lacks_only_containers = intact > 0 and not (member.has_containers or member.replaced or member.is_restoring)
 end
 
+-- The services with data that have crashed, and do not run again.
+local function list_crashed(member, found, containers)
+  return lib.some(unique(map(filter(containers, function(container)
+    local has_data = any(container.Mounts, function(mount)
+      return (found.mounts[container.service .. ":" .. mount.Destination] or {}).path ~= nil
+    end)
+    local is_down = contains({ "exited", "restarting" }, container.State.Status)
+    return has_data and is_down and lib.has_crashed(container) and contains(member.expected, container.service)
+  end), "service")))
+end
+
 local function find_refusal(member, rows, is_stack)
   local _, is_manager, node_id = lib.first(rows, "engine")
   if member.is_restoring then return "A restore has not finished. Run diagnose." end
@@ -182,6 +195,7 @@ m.parse_member = func {
     add_failures(member, rows, all)
     compare_data(member, rows, found, containers)
     add_advice(member, project, is_stack, lib.first(rows, "known") or "")
+    member.crashed, member.left_stopped = list_crashed(member, found, containers), lib.some(lib.column(rows, "stopped"))
     member.has_files = member.has_containers or found.written[1] ~= nil
     member.idle, member.emptied = lib.some(sorted(values(found.idle))), lib.some(places.list_emptied(found))
     local missed = member.runs and not member.replaced and (member.unused or member.emptied)

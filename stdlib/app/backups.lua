@@ -162,6 +162,7 @@ local function describe_change(member, backups)
   local replaced = member.replaced or member.emptied
   if replaced then return text.few_names(replaced) .. " lacks the data of the last backup, so it can be empty." end
   if member.unused then return "No container mounts " .. text.few_names(member.unused) .. ", which the last backup has." end
+  if member.crashed then return "The data of " .. text.names(member.crashed) .. " can be damaged by a crash. Run diagnose." end
   local is_foreign = backups.restores and member.origins and not contains(member.origins, backups.restores.origin)
   return is_foreign and "The newest backup is of other data, so this machine's can be empty or old." or nil
 end

@@ -173,6 +173,14 @@ end
 -- The path of a recorded place on a machine with this root folder of Docker.
 function lib.locate(root, place) return place.volume and root .. "/volumes/" .. place.volume .. "/_data" or place.path end
 
+-- The expected services whose containers were down at the time of the backup, while others ran.
+function lib.list_stopped(record)
+  return filter(record.expected, function(service)
+    local own = filter(record.containers or list{}, function(container) return container.service == service end)
+    return own[1] ~= nil and not (contains(record.services, service) or any(own, lib.is_up))
+  end)
+end
+
 -- The rows by which a machine remembers the data and the services of its last backup or restore. Each restore gives the data a
 -- new origin. `origins` has the machine's own, and that of the backup which it follows. `record`: that of the backup.
 function lib.list_known(layout, record, origins)
@@ -190,7 +198,7 @@ function lib.list_known(layout, record, origins)
     for _, target in ipairs(hash and container.copied or {}) do more[#more + 1] = { "copied", hash, target } end
   end
   return concat(list{ { "known", layout.project or "" }, concat("origins", origins) }, layout.data, awaited, more,
-                list_rows("runs", record.expected), list_rows("broken", broken),
+                list_rows("runs", record.expected), list_rows("broken", broken), list_rows("stopped", lib.list_stopped(record)),
                 list_rows("compose", record.compose_files or list{}))
 end
 

@@ -187,11 +187,12 @@ end)
 test("a path outside the project is named if a variable of the shell can change it", function()
   local function lacks(path, env)
     return (select(2, walk { ["/p/compose.yaml"] = '{ "services": { "web": { "env_file": "' .. path .. '" } } }',
-                             ["/p/.env"] = env, ["/keys/dev"] = "", ["/p/dev"] = "" }))
+                             ["/p/.env"] = env, ["/keys/dev"] = "", ["/keys/$dev"] = "", ["/p/dev"] = "" }))
   end
   same("any other file for /keys/${STAGE:-dev}", lacks "/keys/${STAGE:-dev}")
   same("any other file for /keys/$STAGE", lacks("/keys/$STAGE", "STAGE=dev"))
   same("", lacks "/keys/dev")
+  same("", lacks "/keys/$$dev")
   same("", lacks "${STAGE:-dev}")
 end)
 

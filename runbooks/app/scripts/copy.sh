@@ -185,8 +185,7 @@ upload() {
   [ ! "$was_unfinished" ] || remove_stale_locks # the lock of a killed upload would block `restic forget`
   for attempt in 1 2 3 4 5; do
     status=0
-    # shellcheck disable=SC2086 # no word or one
-    watch_disk . print_uploaded restic copy --from-repo "$target" --tag "$verdict,run=$RUN" $snapshot || status=$?
+    watch_disk . print_uploaded restic copy --from-repo "$target" "${snapshot:---tag=$verdict,run=$RUN}" || status=$?
     [ "$status" != 0 ] || { read_back; return; }
     [ "$status" != "$no_room" ] && outwait_locks exclusive "$attempt" || break
   done

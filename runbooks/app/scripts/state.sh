@@ -26,7 +26,7 @@ print_containers() {
 '"NetworkMode": {{json .NetworkMode}}}, {{end}}'\
 '"Config": {"Labels": { {{range $key, $value := .Config.Labels}}{{if eq (printf "%.11s" $key) "com.docker."}}'\
 '{{json $key}}: {{json $value}}, {{end}}{{end}}"": ""}}}'"{{range .Mounts}}
-{{if .Name}}uses$tab{{.Name}}{{else}}needs$tab{{.Source}}{{end}}{{if and .RW \$.State.Pid}}
+{{if .Name}}uses$tab{{.Name}}{{else}}needs$tab{{.Source}}{{end}}{{if and .RW \$.State.Pid (not .Name)}}
 writes$tab{{\$.ID}}$tab{{\$.State.Pid}}$tab{{.Destination}}{{end}}{{end}}\
 {{\$folder := $(label compose.project.working_dir)}}{{with \$folder}}
 needs$tab{{.}}
@@ -75,7 +75,7 @@ print_path() {
   print_row path "$1" "$(realpath -m "$1")" "$facts"
 }
 
-# Prints the folder that each running container really has at a writable mount. A deleted folder has no links, and no files.
+# Prints the folder that each running container really has at a writable bind mount. A deleted folder has no links.
 # A mount point in mountinfo has no symbolic link, which would lead out of the container's root (proc(5)).
 print_seen() {
   list_rows writes | while IFS=$tab read -r id pid target; do

@@ -30,12 +30,12 @@ local function find_old_address(m, record)
   return found[1] and "The old address " .. record.address .. " is still in " .. text.names(found, 20) .. "."
 end
 
--- The services that somebody had stopped while others ran. Such a container can share its data with its successor.
-local function list_stopped(record)
-  return filter(record.expected, function(service)
-    local own = filter(record.containers, function(container) return container.service == service end)
-    return own[1] ~= nil and not (contains(record.services, service) or any(own, lib.is_up) or any(own, lib.has_crashed))
-  end)
+-- A stopped container can share its data with its successor, and no exit status shows what a person wanted. So it starts only
+-- if it has run beside all services of the backup just before the restore.
+local function list_left_stopped(record, former)
+  local running = map(filter(former.containers, lib.is_up), "service")
+  local has_all = all(record.services, function(service) return contains(running, service) end)
+  return filter(lib.list_stopped(record), function(service) return not (has_all and contains(running, service)) end)
 end
 
 return action(machine.declare {
@@ -45,15 +45,17 @@ return action(machine.declare {
   run = function(ctx, with, m)
     local record = m:read_record()
     local notes = (record.stack and stack.create_services or project.create_containers)(m, record)
-    local stopped = list_stopped(record)
+    local former = m:read_json(m.former_file)
+    local stopped = list_left_stopped(record, former)
     local problem = startup.run(m, { containers = record.containers, services = record.services, checks = with.job.checks,
       started = filter(record.expected, function(service) return not contains(stopped, service) end), kib = record.kib,
       name_of = function(container) return not record.stack and lib.name_of(container) end })
     -- If nothing ran before, a part of the application is better than the way back.
-    local has_way_back = any(m:read_json(m.former_file).containers, lib.is_up) and m:read(m.work .. "/test-result") ~= "failed"
+    local has_way_back = any(former.containers, lib.is_up) and m:read(m.work .. "/test-result") ~= "failed"
     if problem and (has_way_back or not any(m:list(), lib.is_up)) then ctx.fail(problem) end
     if not problem then ctx.progress(startup.describe(record.services, with.job.checks)) end
-    notes[#notes + 1] = stopped[1] and "These services stay stopped, as in the backup: " .. table.concat(stopped, ", ")
+    notes[#notes + 1] = stopped[1] and "These services stay stopped, as in the backup: " .. table.concat(stopped, ", ") ..
+      ". app/start starts them."
     notes[#notes + 1] = find_old_address(m, record)
     m:write(m.work .. "/problem", lib.write_rows(list{ problem and { "problem", problem } })) -- for the postcondition
     return { kept = table.concat(notes, "\n") }

@@ -50,7 +50,7 @@ end
 
 -- The seconds in which a container must be healthy again after the pause. The defaults are those of HEALTHCHECK
 -- (https://docs.docker.com/reference/dockerfile/#healthcheck).
-local function list_patience(containers)
+local function list_patience(ctx, containers)
   local rows = list{}
   for _, container in ipairs(filter(containers, function(one) return (one.State.Health or {}).Status == "healthy" end)) do
     local check = filter(container.Config.Healthcheck or {}, function(value) return type(value) == "number" and value > 0 end)
@@ -58,6 +58,9 @@ local function list_patience(containers)
     local limit = math.ceil(math.min(interval * (check.Retries or 3), longest_health_wait) + math.min(timeout, 30))
     if container.State.Running and interval <= longest_health_wait then
       rows[#rows + 1] = { container.Id, limit }
+    elseif container.State.Running then
+      ctx.progress(string.format("Docker calls %s unhealthy for up to %d minutes after the pause, until its next check. " ..
+                                 "If a proxy follows it, shorten this interval.", container.service, math.ceil(interval / 60)))
     end
   end
   return rows
@@ -72,12 +75,12 @@ local function write_summary(m, record, lacking, doubt)
 end
 
 -- `files`: the rows of some files for scripts/copy.sh. → the name and the text of each of its files
-local function list_orders(record, origins, files)
+local function list_orders(ctx, record, origins, files)
   local layout = record.layout
   local writers = filter(record.containers, function(container)
     return any(container.Mounts, function(mount) return mount.RW and layout.sources[mount.Name or mount.Source] ~= nil end)
   end)
-  files.writers, files.patience, files.written = map(writers, "Id"), list_patience(record.containers), keys(layout.written)
+  files.writers, files.patience, files.written = map(writers, "Id"), list_patience(ctx, writers), keys(layout.written)
   -- A site can have a copy of the backup of 0.8.0, whose script reads these.
   files.images, files.healthy = unique(map(record.containers, "Image")), map(files.patience, function(row) return row[1] end)
   files.known, files.origin = lib.list_known(layout, record, origins), take(origins, 1)
@@ -105,7 +108,8 @@ local function list_services(member, containers, defined, accept_new)
   end)
   return expected, filter(expected, function(service)
     if member.runs then return not contains(member.failing or {}, service) end
-    return any(containers, function(container) return container.service == service end)
+    return any(containers, function(container) return container.service == service end) and
+      not contains(member.left_stopped or {}, service)
   end)
 end
 
@@ -144,7 +148,7 @@ return action(machine.declare {
       local has_container = any(containers, function(container) return container.service == service end)
       lacking[#lacking + 1] = not has_container and "the service " .. service .. " and its image (it has no container)" or nil
     end
-    local orders = list_orders(record, list{ member.origins[1] or ctx.run.id, with.follows }, {
+    local orders = list_orders(ctx, record, list{ member.origins[1] or ctx.run.id, with.follows }, {
       ["image-users"] = image_users, summary = write_summary(m, record, lacking, with.doubt),
       verdict = list{ with.doubt and "doubtful" or "verified" } })
     local paths = member.paths .. lib.write_rows(map(defined.paths, function(path) return { "path", path } end))

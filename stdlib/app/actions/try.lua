@@ -150,7 +150,7 @@ return action(machine.declare {
     local has_failed = problem ~= nil and has_started == true
     problem = problem or unchecked and "the restore_check of " .. unchecked .. " cannot run."
     if problem and not with.may_fail then
-      ctx.fail("In the side copy, " .. problem .. omitted .. "\nA service that needs a network or a device can be `untested`.")
+      ctx.fail("In the side copy, " .. problem .. omitted .. "\nOnly if it needs a network or a device, add it to `untested`.")
     end
     if with.may_fail then m:write(m.work .. "/test-result", has_failed and "failed" or "") end
     if has_failed then problem = problem .. "\nThe restore will not go back if this happens again." end

@@ -72,7 +72,7 @@ end
 local function resolve_needed(walk, scope, written)
   local path, name = resolve(scope, written)
   if not path then walk.lacking[name] = "Compose reads it, but quorate cannot resolve this path" end
-  if path and not lib.is_within(path, walk.folder) and string.find(written, "%$[{%a_]") then
+  if path and not lib.is_within(path, walk.folder) and string.find(string.gsub(written, "%$%$", ""), "%$[{%a_]") then
     walk.lacking["any other file for " .. show(written)] = "quorate takes " .. path .. ", but your shell can set this variable"
   end
   return path

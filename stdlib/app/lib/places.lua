@@ -103,7 +103,8 @@ local function add_mount(found, service, mount, seen)
   end
   if not obstacle and file.kind == "folder" and seen and seen ~= file.inode then
     table.insert(found.doubts, service .. " writes to another folder than " .. file.path .. ", which was mounted or replaced " ..
-      "after its start. Save its files from " .. mount.Destination .. " with tar in the container. Then restart it.")
+      "after its start. Save its files from " .. mount.Destination .. " with tar in the container, and restart it. " ..
+      "Or add " .. name .. " to `exclude`.")
   end
   if obstacle then
     found.lacking[name] = obstacle
@@ -203,6 +204,7 @@ function places.choose(users, rows, name, settings)
   end
   add_project_folder(found, named)
   add_idle_data(found, rows, users)
+  for source in pairs(found.sources) do found.lacking[source] = nil end -- one service excludes it, and another one has it
   found.skipped = list_skipped(found, (string.gsub(settings.repository or "", "^local:", "")))
   found.paths = write_paths(found)
   found.places = values(filter(found.by_path, function(place) return not find_place_above(found, place.path, "replace") end))

@@ -44,15 +44,41 @@ function project.list_ports(m, record, container)
   end)
 end
 
-local function describe_host(m, record, container)
+-- A container keeps the ID of another one, even after Compose has replaced that one.
+local function is_gone(m, reference)
+  local id = string.match(reference, "%x+")
+  return id ~= nil and #id == 64 and not m:get("/containers/" .. id .. "/json")
+end
+
+-- The mounts that the container has got from others.
+local function add_inherited_mounts(host, container)
+  for _, mount in ipairs(container.Mounts) do
+    local is_declared = any(host.Mounts, function(other) return other.Target == mount.Destination end) or
+      any(host.Binds or {}, function(bind) return split(bind, ":")[2] == mount.Destination end)
+    if not is_declared and (mount.Type == "volume" or mount.Type == "bind") then
+      table.insert(host.Mounts, { Type = mount.Type, Source = mount.Name or mount.Source, Target = mount.Destination,
+                                  ReadOnly = not mount.RW })
+    end
+  end
+end
+
+local function describe_host(m, record, container, notes)
   local host, names = copy(container.HostConfig), to_map(record.containers, "Id", lib.name_of)
   local function rename(value) return (string.gsub(value, "%x+", names)) end
-  for _, key in ipairs { "NetworkMode", "PidMode", "IpcMode" } do host[key] = rename(host[key] or "") end
+  for key, alone in pairs { NetworkMode = "none", PidMode = "", IpcMode = "" } do
+    host[key] = rename(host[key] or "")
+    if is_gone(m, string.match(host[key], "^container:(.+)") or "") then
+      host[key], notes[#notes + 1] = alone, container.service .. " lacks the network or namespace of a container that no " ..
+        "longer exists. Run docker compose up -d --force-recreate " .. container.service .. "."
+    end
+  end
   for name, endpoint in pairs(container.NetworkSettings.Networks or {}) do
     if endpoint.NetworkID == host.NetworkMode then host.NetworkMode = name end
   end
-  host.VolumesFrom = host.VolumesFrom and map(host.VolumesFrom, rename)
   host.Mounts, host.PortBindings = lib.name_volumes(host.Mounts, container), project.list_ports(m, record, container)
+  local lenders = map(host.VolumesFrom or list{}, rename)
+  host.VolumesFrom = lib.some(filter(lenders, function(lender) return not is_gone(m, lender) end))
+  if #lenders > #(host.VolumesFrom or {}) then add_inherited_mounts(host, container) end
   return host
 end
 
@@ -83,7 +109,7 @@ end
 -- Before API 1.44, a new container can have only one network.
 local function create(m, record, container, notes)
   local body, name, endpoints = copy(container.Config), lib.name_of(container), describe_endpoints(record, container)
-  body.Image, body.HostConfig = choose_image(m, record, container, notes), describe_host(m, record, container)
+  body.Image, body.HostConfig = choose_image(m, record, container, notes), describe_host(m, record, container, notes)
   local first = body.HostConfig.NetworkMode == "default" and "bridge" or body.HostConfig.NetworkMode
   if string.find(first, "^container:") then body.Hostname, body.Domainname, body.ExposedPorts = nil, nil, nil end
   if body.HostConfig.UTSMode == "host" then body.Hostname = nil end

@@ -175,6 +175,21 @@ load app
 	on node1 'grep COMPOSE_FILE /var/tmp/.env && grep A=2 /var/tmp/keys/current/env'
 }
 
+@test "a container that names a replaced one gets its volumes, and its lack of a network is named" {
+	start_shop node1 <<-'END'
+		services:
+		  vpn: { image: lab/sleep, init: true, volumes: ['html:/html'] }
+		  reader: { image: shop, command: sleep 9999, init: true, volumes_from: [vpn], network_mode: 'service:vpn' }
+		volumes: { html: {} }
+	END
+	order node1 1
+	on node1 'docker exec shop-reader-1 touch /html/page'
+	compose node1 up -d --force-recreate --no-deps vpn
+	back_up
+	ends 0 'run app/restore --yes --discard node1' '--force-recreate reader'
+	on node1 'docker exec shop-reader-1 ls /html/page'
+}
+
 @test "a backup of release 0.8.0 restores" {
 	rm -r "$repository"
 	on node1 cp /usr/bin/busybox /run

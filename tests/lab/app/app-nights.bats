@@ -72,12 +72,12 @@ volumes: { notes: {} }'
 	is_whole node1 2
 }
 
-@test "nothing starts the old container of a renamed service, and a restore starts a crashed service, but no stopped one" {
+@test "nothing starts the old container of a renamed service, and a restore starts a stopped service only if it runs now" {
 	start_shop node1 <<-'END'
 		services:
 		  old: &tool { image: lab/sleep, init: true, restart: unless-stopped, volumes: ['./notes:/notes'] }
 		  stopped: *tool
-		  crashed: { image: shop, command: [sh, -c, 'until rm /tmp/end; do sleep 1; done; exit 3'], init: true }
+		  killed: *tool
 	END
 	compose node1 stop old
 	on node1 "sed -i 's/^  old:/  new:/' $folder/compose.override.yaml"
@@ -90,16 +90,40 @@ volumes: { notes: {} }'
 	back_up
 	ends 0 diagnose
 	compose node1 stop stopped
-	on node1 'docker exec shop-crashed-1 touch /tmp/end; docker wait shop-crashed-1'
+	compose node1 kill killed
 	back_up
-	ends 0 'run app/restore --yes --discard node1' 'as in the backup: stopped'
+	compose node1 stop
+	back_up
+	compose node1 start web new killed
+	ends 0 'run app/restore --yes --discard node1' 'as in the backup: stopped.'
 	same created state_of shop-old-1
 	same created state_of shop-stopped-1
-	same running state_of shop-crashed-1
+	same running state_of shop-killed-1
+}
+
+@test "a crashed service with data makes the backup doubtful, and a service that moves into another file stays expected" {
+	start_shop node1 <<-'END'
+		services:
+		  db: { image: shop, command: [sh, -c, 'until rm /tmp/end; do sleep 1; done; exit 3'], init: true,
+		        healthcheck: { test: 'true', interval: 1h, start_period: 1m, start_interval: 1s } }
+	END
+	order node1 1
+	on node1 '[ "$(docker version -f {{.Server.Version}})" \< 25 ] || until docker ps | grep -q "(healthy)"; do sleep 1; done'
+	back_up
+	[[ $QUORATE_LAB_ENGINE -lt 25 ]] || names "$screen" 'db unhealthy for up to 60 minutes'
+	on node1 "cd $folder; mv compose.override.yaml db.yaml; echo 'include: [db.yaml]' >compose.override.yaml"
+	on node1 'docker exec shop-db-1 touch /tmp/end; docker wait shop-db-1'
+	ends 1 diagnose 'db has ended'
+	doubts 'data of db'
+	ends 0 'run app/backup --yes --input accept_new=true'
+	back_up
 }
 
 @test "a folder that the container does not see makes the backup doubtful, unless the container's own is deleted" {
-	start_shop node1 <<<'services: { tool: { image: lab/sleep, init: true, volumes: ["./notes:/my notes"] } }'
+	start_shop node1 <<<'services: { tool: { image: shop, command: sleep 9999, init: true, volumes: ["./notes:/my notes"] } }'
+	on node1 "sed -i 's,init: true,&\, tmpfs: [/data],' $folder/compose.override.yaml"
+	compose node1 up -d
+	back_up
 	on node1 "mount -t tmpfs disk $folder/notes"
 	doubts "another folder than $folder/notes"
 	on node1 "umount $folder/notes; rmdir $folder/notes; mkdir $folder/notes"
@@ -158,6 +182,7 @@ volumes: { notes: {} }'
 	on node1 'kill -9 $(cat /run/holder)'
 	sleep 8 # a program in a container would look the same
 	same 1 count ls "$repository/locks"
+	touch "$repository/locks/$(printf %064d 2)" # an interrupted upload leaves such a file
 	on node1 'install /dev/stdin /usr/local/sbin/date' <<-'END'
 		#!/bin/sh
 		[ "$*" != +%s ] || set -- -d '11 minutes' +%s

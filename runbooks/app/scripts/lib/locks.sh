@@ -7,7 +7,7 @@ longest_wait=7200 # seconds. The lock of a dead program on another machine becom
 # list_locks any|exclusive: prints the time of each.
 list_locks() {
   for lock in $(restic list locks --no-lock --quiet 2>/dev/null); do
-    about=$(restic cat lock --no-lock --quiet "$lock" 2>/dev/null) || about='"exclusive": true, "time": "now"'
+    about=$(restic cat lock --no-lock --quiet "$lock" 2>/dev/null) || continue # restic ignores an empty file, too
     [ "$1" = any ] || printf '%s\n' "$about" | grep -q '"exclusive": *true' || continue
     printf '%s\n' "$about" | sed -n 's/.*"time": *"\([^"]*\)".*/\1/p'
   done
