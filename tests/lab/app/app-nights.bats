@@ -102,15 +102,9 @@ volumes: { notes: {} }'
 }
 
 @test "a crashed service with data makes the backup doubtful, and a service that moves into another file stays expected" {
-	start_shop node1 <<-'END'
-		services:
-		  db: { image: shop, command: [sh, -c, 'until rm /tmp/end; do sleep 1; done; exit 3'], init: true,
-		        healthcheck: { test: 'true', interval: 1h, start_period: 1m, start_interval: 1s } }
-	END
+	start_shop node1 <<<"services: { db: { image: shop, command: [sh, -c, 'until rm /tmp/end; do sleep 1; done; exit 3'] } }"
 	order node1 1
-	on node1 '[ "$(docker version -f {{.Server.Version}})" \< 25 ] || until docker ps | grep -q "(healthy)"; do sleep 1; done'
 	back_up
-	[[ $QUORATE_LAB_ENGINE -lt 25 ]] || names "$screen" 'db unhealthy for up to 60 minutes'
 	on node1 "cd $folder; mv compose.override.yaml db.yaml; echo 'include: [db.yaml]' >compose.override.yaml"
 	on node1 'docker exec shop-db-1 touch /tmp/end; docker wait shop-db-1'
 	ends 1 diagnose 'db has ended'
@@ -127,7 +121,14 @@ volumes: { notes: {} }'
 	on node1 "mount -t tmpfs disk $folder/notes"
 	doubts "another folder than $folder/notes"
 	on node1 "umount $folder/notes; rmdir $folder/notes; mkdir $folder/notes"
-	back_up
+	ends 0 'run app/backup --yes --input accept_new=true'
+}
+
+@test "a backup names a container whose next health check is too far away" {
+	((QUORATE_LAB_ENGINE >= 25)) || skip 'start_interval needs Docker Engine 25'
+	start_shop node1 <<<"services: { web: { healthcheck: { test: 'true', interval: 1h, start_period: 1m, start_interval: 1s } } }"
+	until_ 30 same healthy docker_on node1 inspect -f '{{.State.Health.Status}}' shop-web-1
+	back_up 'web unhealthy for up to 60 minutes'
 }
 
 @test "the volume of a tool must not come back empty, and a leftover may go" {
