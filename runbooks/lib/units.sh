@@ -63,9 +63,6 @@ print_journal() {
   timeout 2 journalctl --quiet --no-pager --output cat --lines "$2" --unit "${1%.service}.service" 2>/dev/null || true
 }
 
-# unit_kill_command UNIT: prints the command with which a person ends a server that hangs. The stop job prevents a restart.
-unit_kill_command() { echo "systemctl stop --no-block $1; systemctl kill -s KILL $1"; }
-
 # unit_sources UNIT: prints the file of the unit, and then its drop-ins in the order in which systemd reads them. Fails
 # without a file. The folders in /etc also count for a masked unit, and before a daemon-reload.
 unit_sources() (

@@ -233,3 +233,12 @@ cases:
     discard: [cache2]
     fail: { "redirect[cache2].unkept": failed }
     expect: { exit: 11, never: ["redirect[cache2].replicaof"] }
+
+  - name: the result of a comparison is only a warning
+    set:
+      redis.members.cache1.value:
+        starts_as: primary
+        compared:
+          witnesses: '[{"name":"cache2","position":500},{"name":"cache3","position":700}]'
+          evidence: 7 keys differ
+    expect: { order: [promote] }

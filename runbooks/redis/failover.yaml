@@ -78,6 +78,10 @@ preconditions:
     message: >-
       ${{ inputs.new }} will refuse writes until it has ${{ vars.min_replicas }} replica(s).
       To accept writes without them, send there: CONFIG SET min-replicas-to-write 0
+  - id: compared                           # by redis/start
+    check: redis.describe_comparison(cluster, vars.old) == nil
+    severity: warning
+    message: ${{ redis.describe_comparison(cluster, vars.old) }}
   - id: newer-data
     check: vars.newer_files == nil
     severity: warning

@@ -10,6 +10,7 @@ set:
   redis.members.cache3.role: alone
 unreachable:
   "compare.replica: list empty": The group needs a replica.
+  "tidy: list empty": The list has the primary.
 cases:
   - name: the old primary starts while all others are replicas
     expect: { order: ["keep[cache2]", "keep[cache3]", start], never: [loss] }
@@ -87,3 +88,41 @@ cases:
   - name: a start without the comparison is a loss
     inputs: { give_up: true }
     expect: { order: ["keep[cache2]", loss, start], never: [compare.files] }
+
+  - name: the numbers of a difference are noted for diagnose
+    mock: &differs
+      compare.count: { differences: { cache2: { only_files: 7, only_replica: 0, differ: 1 } } }
+    expect: { exit: 1, order: [compare.differs.note, "tidy[cache1]"], never: [start] }
+
+  - name: a note that cannot be stored starts nothing
+    mock: *differs
+    fail: { compare.differs.note: failed, compare.note_failure: failed }
+    expect: { exit: 1, never: [start] }
+
+  - name: a count that fails starts nothing
+    fail: { compare.count: failed }
+    expect: { exit: 1, never: [start] }
+
+  - name: a list that stays fails the run
+    fail: { "tidy[cache1]": failed }
+    expect: { exit: 1 }
+
+  - name: append-only files with the data of a complete snapshot need no replica
+    mock: { compare.files: { stdout: '{ "equals_snapshot": true }' } }
+    expect: { order: [compare.files, start], never: ["compare.replica[cache2]", compare.count] }
+
+  - name: a snapshot with the offset of each replica starts without a comparison, also after a crash
+    set:
+      redis.members.cache1.value:
+        { starts_as: primary, starts_stale: true, stored: { history: a, position: 90 } }
+      redis.members.cache2: { role: alone, history: a, position: 90 }
+      redis.members.cache3: { role: alone, history: a, position: 50 }
+    expect: { order: [start], never: [compare.files, loss] }
+
+  - name: the result of the last comparison is only a warning
+    inputs: { give_up: true }
+    set:
+      redis.members.cache1.value.compared: { witnesses: "[]", evidence: 7 keys differ }
+      redis.members.cache2: { role: down, value: { starts_as: replica } }
+      redis.members.cache3: { role: down, value: { starts_as: replica } }
+    expect: { order: [start] }

@@ -3,8 +3,9 @@ description: |
   Use this runbook instead of a failover, or if a failover has stopped before its promotion.
   `repair` tries it first, if the primary has stopped with all its data. If another member is or
   was the primary since, use redis/rejoin.
-  The replicas copy a primary that starts. So a side server first shows that its files have their
-  data. If they differ, the run fails before any change.
+  The replicas copy a primary that starts. So unless its snapshot has their offset, side servers
+  first compare its files with their data. If they differ, the run fails before any change, and
+  `repair` then offers the start with give_up, and the failover.
 inputs:
   node:
     type: node
@@ -24,6 +25,7 @@ vars:
   replicas: ${{ redis.replicas_of_stopped(cluster, inputs.node) }}
   # The replicas whose data the files of a stopped primary must have.
   compared: ${{ redis.replicas_to_compare(cluster, inputs.node) }}
+  has_snapshot: ${{ redis.has_proving_snapshot(cluster, inputs.node, vars.compared) }}
   loss: ${{ redis.describe_start_loss(cluster, inputs.node, inputs.keep, inputs.give_up) }}
   keeping: >-
     ${{ filter(vars.replicas,
@@ -49,42 +51,71 @@ preconditions:
       Run diagnose.
   - id: data
     check: >-
-      not vars.member.starts_stale or
+      not vars.member.starts_stale or redis.has_all_writes(cluster, inputs.node) or
       vars.member.compares_data == true and vars.replicas[1] ~= nil and vars.compared[1] ~= nil
     message: >-
       ${{ inputs.node }} can start empty or with old data${{ vars.member.is_single and "" or
       ", and its replicas would copy this" }}.
     fix: { runbook: redis/failover, if: not vars.member.is_single }
+  - id: compared
+    check: redis.describe_comparison(cluster, inputs.node) == nil
+    severity: warning
+    message: ${{ redis.describe_comparison(cluster, inputs.node) }}
 steps:
   # After a power cut or a repair, the files of a primary lack writes that its replicas have.
   - id: compare
     title: Compare the files of ${{ inputs.node }} with the data of its replicas
     if: vars.compared[1] ~= nil and not inputs.give_up
     become: true
+    env: ${{ redis.env(cluster.with, { RUN = run.id }) }}
     steps:
       - id: files
         title: Load the files of ${{ inputs.node }} in a side server
         on: ${{ inputs.node }}
-        env: ${{ redis.env(cluster.with, { RUN = run.id }) }}
-        script: scripts/read-digest.sh
-        repeatable: true
-        effect: {}
+        env:
+          WITH_SNAPSHOT: ${{ vars.has_snapshot and "yes" or "" }}
+          UNLOADABLE_NOTE: ${{ redis.note_comparison(cluster, { is_unloadable = true }) }}
+        script: scripts/list-keys.sh
+        <<: &harmless { repeatable: true, effect: {} }
 
       - id: replica
-        title: Save the data of ${{ item }}, load it in a side server, and compare it
+        title: Save the data of ${{ item }}, and load it in a side server
+        if: &unproven not (steps.files.outputs.value or {}).equals_snapshot
         for_each: ${{ vars.compared }}
         on: ${{ item }}
-        env: >-
-          ${{ redis.env(cluster.with, { RUN = run.id, EXPECTED = steps.files.outputs.stdout }) }}
-        script: scripts/read-digest.sh
-        repeatable: true
-        effect: {}
+        script: scripts/list-keys.sh
+        <<: *harmless
+
+      - id: count
+        if: *unproven
+        uses: redis.compare_keys
+        with:
+          node: ${{ inputs.node }}
+          files: ${{ steps.files.outputs.value }}
+          replicas: ${{ steps.replica.items }}
+
+      - id: differs
+        if: next((steps.count.outputs or {}).differences or {}) ~= nil
+        steps:
+          - id: note
+            title: Note the result for diagnose
+            stdin: ${{ redis.note_comparison(cluster, steps.count.outputs) }}
+            on: ${{ inputs.node }}
+            script: scripts/note-comparison.sh
+            <<: *harmless
+          - id: numbers
+            fail: ${{ redis.describe_differences(inputs.node, steps.count.outputs.differences) }}
     rescue:
+      - id: note_failure
+        title: Note the failure for diagnose
+        stdin: ${{ redis.note_comparison(cluster, {}) }}
+        on: ${{ inputs.node }}
+        script: scripts/note-comparison.sh
+        <<: *harmless
       - id: unproven
         fail: >-
-          The files of ${{ inputs.node }} can lack data that its replicas would lose at its start.
-          redis/failover keeps this data, if they run. To start ${{ inputs.node }} anyway, run
-          redis/start with --input give_up=true
+          The replicas would copy ${{ inputs.node }}, whose files can have other data. Run repair,
+          and choose between redis/failover, and redis/start with --input give_up=true
 
   - id: keep
     title: Keep the data files of ${{ item }}, which will copy ${{ inputs.node }}
@@ -111,3 +142,13 @@ steps:
     with: { node: "${{ item }}", primary: "${{ inputs.node }}" }
     max_failures: 99
     on_failure: continue
+always:
+  - id: tidy
+    title: Delete the list of the keys on ${{ item }}
+    if: vars.compared[1] ~= nil and not inputs.give_up
+    for_each: ${{ concat(list{ inputs.node }, vars.compared) }}
+    on: ${{ item }}
+    become: true
+    env: ${{ redis.env(cluster.with, { RUN = run.id }) }}
+    script: scripts/remove-keys.sh
+    <<: *harmless

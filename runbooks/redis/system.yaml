@@ -23,7 +23,7 @@ env: ${{ cluster.with }}
 stdin: "${{ item }} ${{ site.nodes[item].address or '-' }} ${{ count(cluster.members) }}\n"
 script: scripts/state.sh
 timeout: 30s
-parse: redis.parse_member(value, site)
+parse: redis.parse_member(value, site, cluster.name)
 
 leads: value.role == "master"
 follows: value.link == "up"
@@ -94,8 +94,9 @@ faults:
       that you do not need. To find large keys, run redis-cli --bigkeys
   - if: redis.refusal(value) == "BUSY"
     message: a script blocks Redis, so it refuses all clients (BUSY)
+    repair: redis/kill
     causes: A Lua script or function has an endless loop, or too much work.
-    remedy: Send SCRIPT KILL, or FUNCTION KILL.
+    remedy: Run redis/kill. After SHUTDOWN NOSAVE, systemd could start Redis with old data.
   - if: redis.full_connections(value, "MAXCLIENTS")
     message: Redis refuses new connections, because it has reached maxclients
     causes: A client does not close its connections, or LimitNOFILE has lowered maxclients.

@@ -149,6 +149,12 @@ local function choices(c)
   end)
 end
 
+local function list_promotions(c)
+  local offered, repair = choices(c), c.alone[1] and (fixes(runbooks(c).repair) or {})[1]
+  if repair then repair.advice = "To promote a replica instead of a start" end
+  return offered[1] and offered or list{ repair }
+end
+
 -- With a majority, the first runbook under `rejoin` starts members. A person must agree if one of them was stopped cleanly.
 local function try_start_after_stop(c, names, inputs, facts)
   local member = find(names, function(one)
@@ -199,11 +205,17 @@ findings.no_leader = finding {
         warnings = warnings .. " " .. warning
       end
     end
-    local advice, can_promote = leaderless.advise(c)
+    local sides_advice, comparison = start.offer_sides(c, list_promotions(c))
+    if sides_advice then
+      return list{ { what = describe_no_leader(c), advice = sides_advice,
+                     evidence = concat(list{ comparison }, evidence(c, sorted(keys(c.members)))) } }
+    end
+    local advice, can_promote, caution = leaderless.advise(c)
     advice = advice and advice .. warnings
     local offered = (not can_promote or c.best) and advice and choices(c) or list{}
     local starts, notes = start.list_ways(c)
     local first_try = try_start(c)
+    notes[#notes + 1] = caution and caution .. warnings
     -- `repair` tries a start only once, and a choice already fills the screen.
     if is_among_repairs(c, starts[1]) then starts = list{} end
     if advice and not first_try and not offered[1] then offered, starts = take(starts, 1), nil end

@@ -255,15 +255,17 @@ local function conclude_stopped(value, facts)
   end
   facts.saved_ago = sorted(concat(list{ value.snapshot_ago }, list{ value.logged_ago }))[1]
   facts.starts_stale = not has_last_writes(value) or nil
-  if facts.starts_stale and not may_have_last_snapshot(value) then return end
+  facts.stored = value.appendonly ~= "yes" and value.snapshot_place or nil
+  facts.compares_data = facts.starts_stale and may_have_last_snapshot(value) or nil
+  if facts.starts_stale and not facts.compares_data and not facts.stored then return end
   facts.started_by, facts.last_stop = "redis/start", classify_stop(value)
-  facts.compares_data = facts.starts_stale
-  facts.start = has_stopped_regularly(value) and value.start_command or nil
+  facts.compared, facts.comparison = value.comparison and redis.judge_comparison(value.comparison), nil
+  facts.start = has_stopped_regularly(value) and not facts.starts_stale and value.start_command or nil
 end
 
 m.parse_member = func {
-  summary = "parse_member(value[, site]) → the facts about a member, with the evidence for a person, and without its log",
-  call = function(value, site)
+  summary = "parse_member(value[, site, cluster_name]) → the facts about a member, with evidence for a person, without its log",
+  call = function(value, site, cluster_name)
     if type(value) ~= "table" then return value end
     local facts = copy(value)
     facts.log, facts.clock, facts.feeds, facts.ending, facts.program_version = nil, nil, nil, nil, nil
@@ -281,7 +283,7 @@ m.parse_member = func {
     facts.client_failures = list_client_failures(value)
     facts.refusal = redis.refusal(value)
     facts.refuses_writes = facts.refusal ~= nil or nil
-    facts.advice = redis.advise(value) or value.advice
+    facts.advice = redis.advise(value, cluster_name) or value.advice
     return facts
   end,
 }

@@ -148,12 +148,9 @@ m.ignored_log = func {
 
 -- ---- advice
 
-local function advise_silent(value)
+local function advise_silent(value, cluster_name)
   local process, code = value.process or {}, redis.refusal(value)
-  if code == "BUSY" then
-    return "Send SCRIPT KILL, or FUNCTION KILL. If the script has written, only SHUTDOWN NOSAVE ends it, " ..
-      "which loses unsaved data."
-  elseif code == "MAXCLIENTS" then
+  if code == "MAXCLIENTS" then
     return "Restart the client that holds the connections. Then raise maxclients, or set a timeout for idle clients."
   elseif code == "DESCRIPTORS" then
     -- In a container, even root may not raise the hard limit.
@@ -165,6 +162,9 @@ local function advise_silent(value)
     return "Redis waits for its disk, or for swap. Read the kernel's log:\nsudo dmesg -T | tail"
   elseif process.state == "R" and has_text(value.error, "no answer") then
     return "Redis is computing, probably a long command such as KEYS. Wait, and run diagnose again, which names the command."
+  elseif process.id and has_text(value.error, "no answer") then
+    return "Read the log of Redis, and wait. For a server that hangs for good, read this plan:\n" ..
+      suggest({ runbook = "redis/kill", cluster = cluster_name, inputs = { node = value.node } })
   end
 end
 
@@ -175,9 +175,9 @@ local function advise_overflow(value)
 end
 
 m.advise = func {
-  summary = "advise(value) → the next step if it needs a value from this answer, or must come before each runbook",
-  call = function(value)
-    if value.error then return advise_silent(value) end
+  summary = "advise(value[, cluster_name]) → the next step if it needs a value from this answer, or comes before each runbook",
+  call = function(value, cluster_name)
+    if value.error then return advise_silent(value, cluster_name) end
     if not redis.ignored_snapshot(value) then return advise_overflow(value) end
     if value.is_saved then
       return "The file is safe as " .. value.snapshot_copy .. ". To load it, fetch it for redis/restore, which replaces the " ..

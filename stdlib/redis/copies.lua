@@ -30,33 +30,6 @@ m.replicas_of_stopped = func {
   call = function(cluster, name) return lib.facts(cluster, name).starts_as == "primary" and cluster.alone or list{} end,
 }
 
--- After a power cut, the files of each member can be the longest. A replica that was stopped earlier only lags.
-local function list_stopped_witnesses(cluster, name)
-  local own = lib.facts(cluster, name)
-  local has_witness = cluster.alone[1] and not own.starts_stale -- a replica can have started from the same old snapshot
-  if own.starts_as ~= "primary" or own.last_stop == "clean" or has_witness then return list{} end
-  return filter(cluster.down, function(other)
-    return lib.facts(cluster, other).starts_as == "replica" and lib.facts(cluster, other).appendonly == "yes"
-  end)
-end
-
-m.replicas_to_compare = func {
-  summary = "replicas_to_compare(cluster, member) → the replicas whose data the files of this stopped primary must have",
-  why = "A replica with a lower offset than another one adds nothing.",
-  call = function(cluster, name)
-    local kept = list_stopped_witnesses(cluster, name)
-    for _, replica in ipairs(redis.replicas_of_stopped(cluster, name)) do
-      local own = cluster.members[replica]
-      if not members.is_empty(cluster, own) and
-        not any(kept, function(other) return members.contains(cluster, cluster.members[other], own) end) then
-        kept = filter(kept, function(other) return not members.contains(cluster, own, cluster.members[other]) end)
-        kept[#kept + 1] = replica
-      end
-    end
-    return kept
-  end,
-}
-
 -- Redis can touch its append-only file at its start, without a new write. The members answer at different moments.
 local function has_later_log(replica, primary)
   if not replica.logged_ago or not primary.logged_ago then return false end
@@ -76,7 +49,7 @@ m.describe_start_loss = func {
       if give_up == nil then return has_later_log(lib.facts(cluster, replica), lib.facts(cluster, name)) end
       return give_up and not members.is_empty(cluster, cluster.members[replica])
     end)
-    if give_up then copied = concat(copied, list_stopped_witnesses(cluster, name)) end
+    if give_up then copied = concat(copied, redis.stopped_witnesses(cluster, name)) end
     losses[#losses + 1] = copied[1] and "any writes that " .. text.names(copied) .. " stored after the last write in the " ..
       "files of " .. name .. ". They stay only in a copy"
     return losses[1] and table.concat(losses, "; and ")

@@ -88,7 +88,9 @@ cases("advise", {
   { "an overflow", "Waiting does not help. Raise the limit as far as the memory allows, also in the file. For example:\n" ..
     "CONFIG SET client-output-buffer-limit 'replica 2gb 0 0'", A.overflowing },
   { "descriptors", "Raise the limit, and later LimitNOFILE of the unit:\nsudo prlimit --nofile=4096 --pid 7", no_files },
-  { "no evidence", "nil", silent(timeout) }, { "a healthy primary", "nil", primary },
+  { "a hang", "Read the log of Redis, and wait. For a server that hangs for good, read this plan:\nquorate plan redis/kill",
+    silent(timeout) },
+  { "a refused connection", "nil", silent "Connection refused" }, { "a healthy primary", "nil", primary },
 })
 
 local function cluster(changes, memory)

@@ -363,13 +363,33 @@ cases("describe_start_loss", {
   { "give_up", "any writes that r2 stored after the last write in the files of r1. They stay only in a copy",
     crashed { ["r3.position"] = 0 }, "r1", true, true },
 })
+local function with_snapshot(lead, history, changes)
+  local c, replica = crashed(changes), crashed().members.r2
+  local stored = { history = history or replica.history, position = replica.position + lead }
+  c.members.r1.value = changed(c.members.r1.value, { stored = stored })
+  return c
+end
 cases("replicas_to_compare", {
   { "equal replicas", "{r2}", crashed(), "r1" }, { "one is ahead", "{r3}", crashed { ["r3.position"] = 600 }, "r1" },
   { "no offset", "{r2 r3}", crashed { ["r3.position"] = none }, "r1" }, { "a replica starts", "{}", stopped(), "r2" },
   { "a power cut", "{r3}", stopped { ["r3.value.appendonly"] = "yes" }, "r1" },
   { "a regular stop", "{}", stopped { ["r3.value.appendonly"] = "yes", ["r1.value.last_stop"] = "clean" }, "r1" },
   { "no keys", "{}", crashed { ["r2.position"] = 0, ["r3.position"] = 0 }, "r1" },
+  { "a snapshot with all writes", "{}", with_snapshot(0), "r1" }, { "an older one", "{r2}", with_snapshot(-1), "r1" },
+  { "one of another history", "{r2}", with_snapshot(0, "other"), "r1" },
+  { "a replica that has no offset", "{r2 r3}", with_snapshot(0, nil, { ["r3.position"] = none }), "r1" },
 })
+local redis = H.family("redis")
+local function judge(only_files, only_replica)
+  return redis.judge_comparison { differences = { r2 = { only_files = only_files, only_replica = only_replica, differ = 1 } } }
+end
+H.test("the start is the first choice only if its files have more keys, and all keys of the replicas", function()
+  H.same("true false false", table.concat({ tostring(judge(5, 0).is_ahead), tostring(judge(5, 1).is_ahead),
+                                            tostring(judge(1, 0).is_ahead) }, " "))
+  H.same("which values are newer", string.match(judge(5, 0).evidence, "which values are newer"))
+  H.same(true, redis.judge_comparison({}).inputs.give_up)
+  H.same(nil, redis.judge_comparison({ is_unloadable = true }).inputs)
+end)
 local with_lone_replica = with_roles("leading", "alone", "following")
 cases("can_replace_primary", { { "an empty primary", "true", with_lone_replica { ["r1.value.keys"] = 0 }, "r2" },
                                { "a primary with keys", "false", with_lone_replica(), "r2" }, { "no primary", "false", crashed(), "r2" } })

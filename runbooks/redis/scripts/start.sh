@@ -2,8 +2,10 @@
 # Starts Redis in the role that its files have, and waits until it has loaded its data.
 set -e
 . ./lib/server.sh # include
+. ./lib/comparison.sh # include
 find_server
 
+rm -f "$(comparison_file)"
 unfence_server
 start_server || fail_with_log "Redis does not start. Repair the cause in this log."
 tries=0

@@ -14,6 +14,7 @@ set -e
 . ./lib/logins.sh # include
 . ./lib/evidence.sh # include
 . ./lib/answers.sh # include
+. ./lib/comparison.sh # include
 
 read -r node address members || true
 [ "$members" != 1 ] || is_single=yes
@@ -26,7 +27,7 @@ give_up() {
   shift
   read_clock
   echo "{$(report managed_by "$manager"; report obstacle "$obstacle"; report advice "$*"; [ -z "$is_found" ] || report_log)"
-  [ -z "$silence" ] || report_silence "$silence"
+  [ -z "$silence" ] || { report node "$node"; report_silence "$silence"; }
   echo "\"reason\": $(quote "$reason")}"
   exit 1
 }
@@ -75,6 +76,7 @@ describe_stopped() {
   report program_version "$(read_program_version)"
   read_clock
   report_ages
+  [ "${is_single-}" ] || { report_snapshot_place; report_comparison; }
   report_log
   report log_file "$log_file"
   echo '"role": null}'
@@ -104,7 +106,7 @@ if has_local_sentinel; then manager=Sentinel; fi
 
 if ! read_info_patiently; then
   case $info in
-  *'Connection refused'*) keeps_running || describe_stopped ;;
+  *'Connection refused'* | *'No such file'*) keeps_running || describe_stopped ;;
   *'Cannot assign requested address'* | *'No route to host'* | *'Network is unreachable'*) is_running || describe_stopped ;;
   *WRONGPASS*) give_up "Redis refuses the password." "Correct REDISCLI_AUTH, or the settings 'user' and 'password'." ;;
   *NOAUTH*) give_up "Redis needs a login." "Set REDISCLI_AUTH, or the settings 'user' and 'password'." ;;
@@ -113,9 +115,11 @@ if ! read_info_patiently; then
   silence=$info
   case $info in
   *SSL* | *TLS*) give_up "$info" "Name a valid client certificate with the settings 'tls_cert', 'tls_key' and 'tls_ca'." ;;
+  *'Connection refused'* | *'No such file'*)
+    give_up "Redis runs, but does not listen at $(name_endpoint)." "Do not stop it, because it can have unsaved data. If it" \
+      "listens elsewhere (sudo ss -lp | grep ${program##*/}), correct 'port', 'bind' or 'unixsocket' in $config." ;;
   esac
-  give_up "$info" "Read the log of $(server_name), and wait. To end a server that hangs, and give up its unsaved data, run:" \
-    "$(print_kill_command)"
+  give_up "$info" "Read the log of $(server_name), and wait."
 fi
 refuse_foreign_server
 ! has_field cluster_enabled 1 || manager='Redis Cluster'

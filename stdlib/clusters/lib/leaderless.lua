@@ -132,7 +132,7 @@ local function advise_single(c, member)
               has_log and "If it stops again, remove the cause that its log names."), true
 end
 
--- Returns the advice, and whether the promotion of `best` is the right repair.
+-- Returns the advice, whether the promotion of `best` is the right repair, and a warning that is no step for a person.
 local function advise(c)
   local late, manager = memory.late_members(c)[1], members.find_manager(c)
   if manager then
@@ -183,8 +183,9 @@ local function advise(c)
   end
   local with_data = list_with_data(c)
   local has_all = all(with_data, function(member) return members.covers(c, c.members[c.best], c.members[member]) end)
-  local first = start.advise_start(c, with_data, " again, if you can",
-                                   has_all and "After a start, no promotion is needed." or promotion_risk)
+  local reason = has_all and "After a start, no promotion is needed." or promotion_risk
+  local first, _, only_forbids = start.advise_start(c, with_data, " again, if you can", reason)
+  if runbooks(c).repair and only_forbids and contains(c.alone, c.best) then return nil, true, first end
   if runbooks(c).repair then return first or nil, true end
   return join(first, "To promote " .. c.best .. ", write a runbook with 'promotes', and name it under 'repair' in the site.")
 end

@@ -39,11 +39,36 @@ local function object_by_roles(c, name)
   return late and memory.describe_promotion(c, late)
 end
 
+local function list_witnesses(c)
+  return filter(c.alone, function(other) return not members.is_empty(c, c.members[other]) end)
+end
+
+-- Whether the data that the stopped member will load, `stored`, contains that of each running member.
+function lib.has_all_writes(c, m)
+  local stored, witnesses = members.facts(m).stored, list_witnesses(c)
+  return type(stored) == "table" and witnesses[1] ~= nil and all(witnesses, function(other)
+    return members.is_exact(c.members[other]) and members.contains(c, stored, c.members[other])
+  end)
+end
+
+-- A text that changes with the running members and their data.
+function lib.identify_witnesses(c)
+  return json.encode(map(c.alone, function(name)
+    local m = c.members[name]
+    return { name = name, started = m.started, history = m.history, position = m.position }
+  end))
+end
+
+-- The result of a comparison that has kept this member from its start, if the other members are still the same.
+function lib.find_comparison(c, name)
+  local compared = members.facts(c.members[name]).compared
+  return type(compared) == "table" and compared.witnesses == lib.identify_witnesses(c) and compared or nil
+end
+
 -- With `compares_data`, the runbook in `started_by` compares the files with the data of the running members.
 local function is_unproven(c, m)
   local facts = members.facts(m)
-  local has_witness = any(c.alone, function(other) return not members.is_empty(c, c.members[other]) end)
-  return facts.starts_stale and not (facts.compares_data and has_witness)
+  return facts.starts_stale and not (facts.compares_data and list_witnesses(c)[1]) and not lib.has_all_writes(c, m)
 end
 
 local function object_by_data(c, name)
@@ -164,7 +189,7 @@ end
 
 -- Returns the advice for the start of these stopped members, or nil. `purpose` continues the sentence "Start NAME", and `reason`
 -- follows it. A member with a runbook gets no such sentence, because `list_ways` has its fix. The second result says whether
--- one of them may start.
+-- one of them may start, and the third whether the advice only forbids.
 function lib.advise_start(c, names, purpose, reason)
   local verdict, parts = judge(c, names), list{}
   parts[1] = describe_failed_starts(c, verdict.allowed)
@@ -176,7 +201,7 @@ function lib.advise_start(c, names, purpose, reason)
   end
   parts[#parts + 1] = verdict.allowed[1] and reason or nil
   parts = concat(parts, describe_objections(c, verdict))
-  return parts[1] and table.concat(parts, " "), verdict.allowed[1] ~= nil
+  return parts[1] and table.concat(parts, " "), verdict.allowed[1] ~= nil, not verdict.allowed[1] and not verdict.doubtful[1]
 end
 
 -- Returns the fixes that start a stopped member, and the command for each member that only a person can start.
@@ -190,6 +215,23 @@ function lib.list_ways(c)
     end
   end
   return fixes, notes
+end
+
+-- After a comparison has kept a member from its start, a person chooses. `promotions` are fixes. → the advice with the choices
+-- and a line of evidence, or nil
+function lib.offer_sides(c, promotions)
+  local name = find(c.down, function(one) return lib.find_comparison(c, one) and not lib.object(c, one) end)
+  if not name or members.find_manager(c) then return nil end
+  local compared, runbook = lib.find_comparison(c, name), members.facts(c.members[name]).started_by
+  local stopped = not c.alone[1] and (compared.rivals or {})[1]
+  local others = stopped and list{ { runbook = runbook, inputs = { node = stopped },
+                                     advice = "To start " .. stopped .. ", so that it can be promoted" } } or promotions
+  local own = list{ compared.inputs and { runbook = runbook, inputs = copy(compared.inputs),
+                                          advice = "To start " .. name .. " with the data in its files" } }
+  local fixes = compared.is_ahead and concat(own, others) or concat(others, own)
+  local advice = own[1] and "Choose the data for your clients. The other side stays as a copy, if it fits." or
+    name .. " cannot start."
+  return fixes[1] and { text = advice, fix = fixes }, name .. ": " .. compared.evidence
 end
 
 -- A fence that no run has set cannot know of a restore by hand. The runbook in `value.forced_by` promotes this member.

@@ -65,27 +65,43 @@ hold() {
 		systemctl start $unit; ip address add $address/24 dev eth0"
 	shows 1 "does not listen at $address"
 	cli config set bind "'-$address 127.0.0.1'"
-	shows 1 protected-mode
+	shows 0 protected-mode
 	cli config set protected-mode no
 	same PONG redis-cli -h "$address" ping
 	shows 0
 }
 
 @test "protected mode is a fault, unless a local client uses the server" {
-	cli config set bind 0.0.0.0
-	shows 0
+	cli config set bind 0.0.0.0 && cli config rewrite
+	restart
+	shows 0 protected-mode
+	shows 0 protected-mode
 	redis-cli -h "$(address_of node1)" ping 2>&1 | grep DENIED
 	shows 1 protected-mode requirepass 'bind 127.0.0.1'
 	hold 1
 	sleep 4
 	shows 0 protected-mode
-	cli config rewrite
 	restart
+	redis-cli -h "$(address_of node1)" ping 2>&1 | grep DENIED
 	shows 1 protected-mode
-	cli get first/1
+	cli lpush jobs first
 	shows 0 protected-mode
 	cli config set bind 127.0.0.1 && cli config rewrite
 	is_quiet
+}
+
+@test "a server with only a socket works, and a refused connection is no hang" {
+	on node1 "sed -i 's/^port .*/port 6380/' $config"
+	shows 1 'does not listen at 127.0.0.1:6380'
+	names_not "$screen" kill
+	on node1 "printf '%s\n' 'port 0' 'unixsocket /run/redis/own.sock' >>$config; systemctl restart $unit"
+	until_ 20 same 100 cli -s /run/redis/own.sock dbsize
+	is_quiet
+	type_in 'quorate run redis/backup --yes'
+	exits "$screen" 0
+	on node1 "systemctl stop $unit"
+	type_in 'quorate repair --approve redis/start'
+	exits "$screen" 0
 }
 
 @test "memory, connections and descriptors run out" {
@@ -107,8 +123,10 @@ hold() {
 	cli config set busy-reply-threshold 100 maxclients 100
 	on node1 "systemd-run -q redis-cli eval 'while true do end' 0"
 	until_ 20 eval 'cli ping 2>&1 | grep BUSY'
-	shows 1 BUSY 'SCRIPT KILL'
-	cli script kill
+	shows 1 BUSY redis/kill
+	type_in 'quorate repair --approve redis/kill'
+	exits "$screen" 0
+	same 100 cli dbsize
 	cli client pause 900000 write
 	shows 1 'CLIENT UNPAUSE'
 	cli client unpause

@@ -45,7 +45,7 @@ approval() { said "$screen" | grep -oE "redis/$1@[0-9a-f]{8}" | tail -n 1; }
 	lose_primary_now
 	on node1 'cd /var/lib/redis/appendonlydir; truncate -s -3 *.incr.aof; echo y | redis-check-aof --fix *.manifest'
 	repairs 5 --yes
-	tells 'other data \(100 keys\).* give_up=true.* redis/failover@'
+	tells '0 only on node2, and 1 differs.* NEXT .* redis/failover@.* give_up=true'
 	same 'down alone alone' roles
 	same changed cli node2 get first/1
 	same '' each 'ls -d /var/lib/redis/side-* 2>/dev/null || true'
@@ -63,7 +63,7 @@ approval() { said "$screen" | grep -oE "redis/$1@[0-9a-f]{8}" | tail -n 1; }
 	on node1 'cd /var/lib/redis/appendonlydir; truncate -s -3 *.incr.aof; echo y | redis-check-aof --fix *.manifest'
 	type_in 'quorate run redis/start --input node=node1'
 	exits "$screen" 1
-	names "$screen" node2 '(100 keys)' give_up=true
+	tells '0 only on node2, and 1 differs.* give_up=true'
 	same 'down down down' roles
 }
 
@@ -98,7 +98,7 @@ approval() { said "$screen" | grep -oE "redis/$1@[0-9a-f]{8}" | tail -n 1; }
 	fail_start
 	on node1 'mv /srv/log /var/log/redis'
 	repairs 5 --yes
-	names "$screen" '(200 keys)' '(100 keys)' redis/failover@
+	tells '100 only on node2.* NEXT .* redis/failover@'
 	same 'down alone alone' roles
 }
 

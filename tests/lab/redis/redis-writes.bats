@@ -59,9 +59,11 @@ release_promotion() { on "$1" mv /opt/redis-cli /usr/bin && promote_by_hand "$1"
 	cli node3 set unsaved 1
 	quorate_as stuck run redis/rejoin --input node=node3 --discard node3 --yes
 	exits stuck 1
-	says stuck 'systemctl kill -s KILL'
-	on node3 "systemctl kill -s KILL $unit; rmdir /var/lib/redis/dump.rdb"
-	quorate_as resumed resume last --retry --yes
+	names stuck redis/kill
+	quorate_as killed run redis/kill --input node=node3 --yes
+	exits killed 0
+	on node3 rmdir /var/lib/redis/dump.rdb
+	quorate_as resumed run redis/rejoin --input node=node3 --yes
 	exits resumed 0
 	works node1 node2 node3
 }

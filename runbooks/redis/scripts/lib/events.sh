@@ -118,8 +118,12 @@ list_late_replicas() {
 # A single server can be meant only for its own machine. So a closed address counts only with a sign of clients that miss it.
 list_missed_clients() {
   case $address in - | 127.* | localhost) return 0 ;; esac
-  ! has_unused_keys || has_other_address ||
+  [ "$port" != 0 ] && has_unused_keys || return 0
+  if ! has_other_address; then
     echo "$now no client has used the keys since the start, and 'bind' accepts only this machine"
+  elif is_protected && [ "$(field rejected_connections)" = 0 ] && ! has_local_client; then
+    echo "$now no client has used the keys since the start, and protected-mode accepts only this machine"
+  fi
 }
 
 has_unused_keys() {
@@ -127,18 +131,18 @@ has_unused_keys() {
   [ "$(field keyspace_hits) $(field keyspace_misses) $(field rdb_changes_since_last_save) $(field rdb_saves)" = '0 0 0 0' ]
 }
 
-# A client can connect for each request, so its reads count too. The other readings of quorate connect only for a moment.
+# A client can connect for each request, so its commands count too. The other readings of quorate connect only for a moment.
 has_local_client() {
-  [ "$(field keyspace_hits) $(field keyspace_misses)" != '0 0' ] || ask client list | grep -E ' age=([3-9]|[0-9]{2,}) ' >/dev/null
+  own_commands='info|client|config|acl|auth|ping|set|slowlog|bgsave|command'
+  ask info commandstats | grep '^cmdstat_' | grep -vE "^cmdstat_($own_commands)[|:]" >/dev/null ||
+    ask client list | grep -E ' age=([3-9]|[0-9]{2,}) ' >/dev/null
 }
 
-# Whether a server that is configured for other machines, and has no local client, refuses a login at its address in the site.
-refuses_own_address() {
-  [ "$address" != - ] && [ "$(option bind)" ] && has_unused_keys && ! has_local_client || return
-  case $(ask_at "$address" "$port" ping) in *DENIED*) ;; *) return 1 ;; esac
+# Before Redis 7, any `bind` turns this mode off (the comment on protected-mode in redis.conf of 6.2).
+is_protected() {
+  case $(field redis_version) in [1-6].*) [ -z "$(option bind)" ] || return 1 ;; esac
+  [ -z "$password" ] && [ "$(setting protected-mode yes)" = yes ]
 }
-
-is_protected() { [ -z "$password" ] && [ "$(setting protected-mode yes)" = yes ]; }
 
 does_rejection_continue() (
   earlier=$(field rejected_connections)
@@ -153,11 +157,9 @@ list_refusals() {
     if ! is_protected; then
       counters="$counters|^rejected_connections:"
     elif [ -z "$other_addresses" ] && has_other_address; then
-      # Beside a local client, the count can be from a port scan or quorate's own test, so only its rise is a failure.
+      # Beside a local client, the count can be from a port scan, so only its rise is a failure.
       if ! has_local_client || does_rejection_continue; then echo protected; else echo DENIED; fi
     fi
-  elif [ -z "$other_addresses" ] && is_protected && has_other_address && refuses_own_address; then
-    echo protected
   fi
   printf '%s\n' "$info" | grep -qE "$counters" || return 0
   { ask info; sleep 1; echo later; ask info; } | grep -E "$counters|^errorstat_WRONGPASS|^later" | select_rising_counters

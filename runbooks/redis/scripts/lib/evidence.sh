@@ -36,6 +36,15 @@ END
   [ -z "$first_base" ] || echo "\"first_base_bytes\": $first_base,"
 }
 
+# The header of a snapshot has the replication ID and the offset of its data. The checker prints them before it fails.
+report_snapshot_place() {
+  [ "$snapshot_ago" != -1 ] || return 0
+  head -c 512 "$data/$snapshot_name" | timeout 3 "${program%-server}-check-rdb" /dev/stdin 2>/dev/null | awk '
+    /AUX FIELD repl-id / { gsub(/[^0-9a-f]/, "", $NF); id = $NF }
+    /AUX FIELD repl-offset / { gsub(/[^0-9]/, "", $NF); offset = $NF }
+    END { if (id != "" && offset != "") printf "\"snapshot_place\": {\"history\": \"%s\", \"position\": %s},\n", id, offset }'
+}
+
 # A server with append-only files does not read its snapshot. Counts the keys of a snapshot from before the start, if this
 # takes only a moment. It needs report_ages.
 report_unread_file() {

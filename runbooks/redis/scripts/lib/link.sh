@@ -71,6 +71,7 @@ explain_rights() {
 }
 
 has_other_address() (
+  [ "$port" != 0 ] || exit 1
   set -f
   for bound in $(setting bind '*'); do
     case ${bound#-} in 127.* | ::1 | localhost) ;; *) exit 0 ;; esac

@@ -139,6 +139,13 @@ start_server() { start_unit "$unit" 5 || [ $? = 124 ]; }
 # stop_server SECONDS: the status is 124 after this time.
 stop_server() { stop_unit "$unit" "$1"; }
 
+# The stop also cancels a restart.
+kill_server() {
+  stop_unit "$unit" 0 --no-block
+  signal_unit "$unit" KILL 2>/dev/null || true
+  stop_unit "$unit" 30 || true
+}
+
 count_restarts() { unit_property "$unit" NRestarts; }
 
 # With Restart=always, a server that cannot start has a process for a moment, again and again.
@@ -152,8 +159,7 @@ keeps_running() {
   done
 }
 
-# Commands for a person.
-print_kill_command() { unit_kill_command "$unit"; }
+# A command for a person.
 print_settings_command() { unit_command cat "$unit"; }
 
 # print_server_journal LINES, and show_server_log [FILE], which prints to stderr.

@@ -4,14 +4,13 @@
 # Whether a server runs that has loaded its data. Sets $info. Ends the script if the server runs, but does not answer.
 has_data_in_memory() {
   if read_info; then [ "$(field loading)" = 0 ]; return; fi
-  case $info in *'Connection refused'* | *'Connection reset'* | *'closed the connection'*) return 1 ;; esac
+  case $info in *'Connection refused'* | *'No such file'* | *'Connection reset'* | *'closed the connection'*) return 1 ;; esac
   is_running || return 1
   fail_unsaved "Redis runs, but does not answer ($info)."
 }
 
 fail_unsaved() {
-  fail_with_log "$* It can have data that is only in its memory." \
-    "To give up this data, run: $(print_kill_command)"
+  fail_with_log "$* It can have data that is only in its memory. To give up this data, use the runbook redis/kill."
 }
 
 # Redis refuses SAVE during a background save.

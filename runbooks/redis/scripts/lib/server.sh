@@ -33,7 +33,7 @@ find_server() {
   get_option tls_port tls-port
   get_option plain_port port 6379
   replication_port=$plain_port
-  if [ "$plain_port" = 0 ] || has_option tls-replication yes; then replication_port=${tls_port:-$port}; fi
+  if [ "$plain_port" = 0 ] || has_option tls-replication yes; then replication_port=${tls_port:-${port:-$plain_port}}; fi
   : "${port:=$replication_port}"
   [ "$data" ] || get_option data dir
   [ "$port" = "$tls_port" ] || [ "$port" = "$plain_port" ] || replication_port=$port
@@ -42,7 +42,9 @@ find_server() {
   case " $host " in '  ' | *' 127.0.0.1 '* | *' * '* | *' 0.0.0.0 '*) host=127.0.0.1 ;; *) host=${host%% *} host=${host#-} ;; esac
   [ "$host" != '::*' ] || host=::1
   uses_tls=no
-  [ "$port" != "$tls_port" ] || uses_tls=yes
+  [ "$port" != "$tls_port" ] || [ "$port" = 0 ] || uses_tls=yes
+  get_option socket unixsocket
+  case $socket in /* | '') ;; *) socket=$data/$socket ;; esac
   find_tls_files
 }
 
@@ -62,14 +64,16 @@ run_client() (
   [ -z "$password" ] || export REDISCLI_AUTH="$password" VALKEYCLI_AUTH="$password"
   [ "$uses_tls" = no ] || set -- --tls ${tls_cert:+--cert "$tls_cert" --key "$tls_key"} ${tls_ca:+--cacert "$tls_ca"} \
     ${tls_ca_dir:+--cacertdir "$tls_ca_dir"} "$@"
-  exec timeout "${limit:-10}" "$client" -h "$host" -p "$port" ${user:+--user "$user"} "$@"
+  if [ "$port" = 0 ]; then set -- -s "$socket" "$@"; else set -- -h "$host" -p "$port" "$@"; fi
+  exec timeout "${limit:-10}" "$client" ${user:+--user "$user"} "$@"
 )
 
 # command_name COMMAND: prints the name after rename-command, or nothing if the command is disabled.
 command_name() { option "rename-command $1" "$1"; }
 get_command_name() { get_option "$1" "rename-command $2" "$2"; }
 
-explain_timeout() { echo "no answer from $host:$port within ${limit:-10} s"; }
+name_endpoint() { if [ "$port" = 0 ]; then echo "$socket"; else echo "$host:$port"; fi; }
+explain_timeout() { echo "no answer from $(name_endpoint) within ${limit:-10} s"; }
 
 # ask COMMAND ARGUMENT...: prints the answer or the error. A server without a password refuses AUTH, but accepts the command.
 ask() (
@@ -138,6 +142,6 @@ find_log_file() {
 # After an error in its configuration, Redis logs the line, which can have a password.
 fail_with_log() {
   find_log_file
-  show_server_log ${log_file:+"$log_file"} 2>&1 | mask_log >&2
+  { show_server_log ${log_file:+"$log_file"} 2>&1 || true; } | mask_log >&2
   fail "$@"
 }
