@@ -119,7 +119,9 @@ state:
     on: ${{ item }}
     become: true
     env: ${{ cluster.with }}
-    stdin: ${{ etcd.is_cut_off(cluster, item) and "yes" or "" }}
+    stdin: |
+      ${{ etcd.is_cut_off(cluster, item) and "yes" or "" }}
+      ${{ etcd.list_client_urls(cluster, item) }}
     script: scripts/read-log.sh
     timeout: 30s
     mock: { value: { lines: [] } }
@@ -129,6 +131,15 @@ state:
     become: true
     env: ${{ cluster.with }}
     script: scripts/read-client-url.sh
+    timeout: 30s
+    mock: { value: {} }
+  peer_ports:
+    for_each: ${{ etcd.members_to_probe(cluster) }}
+    on: ${{ item }}
+    become: true
+    env: ${{ cluster.with }}
+    stdin: ${{ etcd.list_peer_urls(cluster, item) }}
+    script: scripts/read-peer-ports.sh
     timeout: 30s
     mock: { value: {} }
   certificates:
@@ -228,6 +239,11 @@ risks:
       ${{ value }} has etcd 3.${{ etcd.facts(cluster, value).minor }}, so it could not join a member
       with 3.${{ etcd.facts(cluster, item).minor }} after a recovery
     remedy: Upgrade ${{ value }}.
+  - id: peer-port
+    if: etcd.find_closed_peer_port(cluster, item)
+    before: [promotes, joins]
+    message: its peer port accepts no connection from ${{ value }}
+    remedy: On ${{ item }}, open the peer port of ${{ etcd.facts(cluster, item).peer }} for them.
   - id: connected
     if: etcd.lacks_connection(cluster, item)
     before: [promotes]

@@ -161,6 +161,8 @@ local function add_members(facts, value)
   facts.voters, facts.unstarted, facts.stray = etcd.count_voters(value), etcd.count_unstarted(value), etcd.is_stray(value) or nil
   facts.peers, facts.member_ids = list{}, map(members, function(member) return hexadecimal(member.ID) end)
   for _, member in ipairs(members) do facts.peers = concat(facts.peers, member.peerURLs) end
+  local own = find(members, function(member) return member.name == value.name end)
+  facts.client_url = own and (own.clientURLs or {})[1]
   facts.unconnected = value.raw.connections and facts.voters - 1 - value.raw.connections
 end
 
@@ -200,6 +202,7 @@ m.read_answer = func {
     facts.reason = raw.ending or facts.reason
     -- The kubelet starts a pod again and again, so a fatal line in its newest log is that of a start.
     if value.layout == "kubeadm" and value.last_stop == "crash" and said then facts.has_failed_start = true end
+    facts.failing_risks = value.role == "alone" and list{ "peer-port" } or nil
     facts.started_by = value.role == "stopped" and "etcd/start" or nil
     return facts
   end,

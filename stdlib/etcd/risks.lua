@@ -105,12 +105,65 @@ m.is_cut_off = func {
   end,
 }
 
+local function list_running(cluster, except)
+  return filter(concat(lib.working(cluster), cluster.alone), function(name) return name ~= except end)
+end
+
+m.list_client_urls = func {
+  summary = "list_client_urls(cluster, member) → the URLs that the other working members advertise for other machines, as words",
+  call = function(cluster, name)
+    local others = filter(lib.working(cluster), function(other) return other ~= name end)
+    return table.concat(filter(map(others, function(other) return lib.facts(cluster, other).client_url or "" end), function(url)
+      return string.find(url, "^https?://%S+$") and not any({ "//localhost:", "//127.", "//[::1]", "//0.0.0.0" }, function(own)
+        return string.find(url, own, 1, true)
+      end)
+    end), " ")
+  end,
+}
+
+m.members_to_probe = func {
+  summary = "members_to_probe(cluster) → the running members, if one of them lacks a leader or a connection to another one",
+  call = function(cluster)
+    local running = filter(list_running(cluster), function(name) return lib.facts(cluster, name).peer end)
+    local is_cut = any(running, function(name)
+      return contains(cluster.alone, name) or (lib.facts(cluster, name).unconnected or 0) > #cluster.down
+    end)
+    return is_cut and running[2] and running or list{}
+  end,
+}
+
+m.list_peer_urls = func {
+  summary = "list_peer_urls(cluster, member) → the input of scripts/read-peer-ports.sh",
+  call = function(cluster, name)
+    return table.concat(map(list_running(cluster, name), function(other)
+      return other .. " " .. (lib.facts(cluster, other).peer or "-") .. "\n"
+    end))
+  end,
+}
+
+-- Whether the member has reached the peer port of the other one, or nil.
+local function has_reached(cluster, name, other)
+  local answer = seen(seen(cluster.state or {}, "peer_ports") or {}, name)
+  if answer and answer.ok then return (seen(answer, "value") or {})[other] end
+end
+
+m.find_closed_peer_port = func {
+  summary = "find_closed_peer_port(cluster, member) → the other running members as a text, if they all miss its peer port",
+  call = function(cluster, name)
+    local others = contains(list_running(cluster), name) and list_running(cluster, name) or {}
+    local is_missed = others[1] and all(others, function(other) return has_reached(cluster, other, name) == false end)
+    return is_missed and library "common/text".few_names(others) or nil
+  end,
+}
+
 m.lacks_connection = func {
   summary = "lacks_connection(cluster, member) → whether all voters work, but this one is not connected to all of them",
   why = "A follower needs only the leader, so a firewall between two followers has no effect until a recovery.",
   call = function(cluster, name)
     local facts = lib.facts(cluster, name)
-    return (facts.unconnected or 0) > 0 and #lib.working(cluster) >= (facts.voters or count(cluster.members))
+    local closed = filter(list_running(cluster), function(other) return etcd.find_closed_peer_port(cluster, other) end)
+    return (facts.unconnected or 0) > #closed and not contains(closed, name) and
+      #lib.working(cluster) >= (facts.voters or count(cluster.members))
   end,
 }
 

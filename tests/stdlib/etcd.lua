@@ -324,7 +324,24 @@ cases("find_closed_client_url", {
   { "an open port", "nil", with_url { ok = true, value = {} }, "e1" }, { "not asked", "nil", with_url(nil), "e1" },
   { "a failure", "{unchecked=no unit}", with_url { ok = false, stderr = "no unit\n" }, "e1" },
 })
-cases("lacks_connection", { { "a firewall", "true", healthy { ["e2.value.unconnected"] = 1 }, "e2" },
+-- The listed members miss the peer port of e3.
+local function missing_e3(names, changes)
+  local c = healthy(changes)
+  c.state = { peer_ports = {} }
+  for name in names:gmatch("%S+") do c.state.peer_ports[name] = { ok = true, value = { e3 = false } } end
+  return c
+end
+cases("find_closed_peer_port", { { "all miss it", "e1 and e2", missing_e3 "e1 e2", "e3" },
+                                 { "one misses it", "nil", missing_e3 "e1", "e3" },
+                                 { "another one", "nil", missing_e3 "e1 e2", "e2" } })
+cases("members_to_probe", { { "a firewall", "{e1 e2 e3}", healthy { ["e2.value.unconnected"] = 1 } },
+                            { "a stopped member", "{}", one_down { ["e2.value.unconnected"] = 1 } },
+                            { "no peer", "{}", lost() } })
+cases("list_peer_urls", { { "the running ones", "e2 http://e2\n", one_down(), "e1" } })
+cases("list_client_urls", { { "no loopback", "http://e3:2379",
+  healthy { ["e2.value.client_url"] = "http://localhost:2379", ["e3.value.client_url"] = "http://e3:2379" }, "e1" } })
+cases("lacks_connection", { { "another one's port", "false", missing_e3("e1 e2", { ["e2.value.unconnected"] = 1 }), "e2" },
+                            { "a firewall", "true", healthy { ["e2.value.unconnected"] = 1 }, "e2" },
                             { "a stopped member", "false", one_down { ["e2.value.unconnected"] = 1 }, "e2" },
                             { "all are connected", "false", healthy { ["e2.value.unconnected"] = 0 }, "e2" } })
 cases("advise_existing_state", {

@@ -116,3 +116,14 @@ restart() { on node1 systemctl restart etcd && until_ 30 ctl node1 endpoint heal
 	until_ 30 has_no_leader node3
 	shows 1 node3 'peer port'
 }
+
+@test "a closed peer port is blamed on its own node, and closed client ports are a warning" {
+	etcd_up 3
+	on node3 'iptables -A INPUT -i eth0 -p tcp --dport 2380 -j REJECT --reject-with tcp-reset'
+	until_ 60 eval "type_in 'quorate diagnose' && names \"\$screen\" 'On node3, open the peer port'"
+	says_not "$screen" 'Allow connections'
+	heal_peers node3
+	for node in node1 node2 node3; do on "$node" 'iptables -A INPUT -i eth0 -p tcp --dport 2379 -j DROP'; done
+	until_ 30 shows 0 'client port of each other member'
+	for node in node1 node2 node3; do heal_peers "$node"; done
+}
