@@ -39,6 +39,14 @@ state:
     env: ${{ vars.beside.env }}
     script: scripts/side/measure.sh
     timeout: 5m
+  pg_restore_timelines:
+    for_each: ${{ list{ inputs.node and vars.beside.timelines and inputs.node or nil } }}
+    on: ${{ item }}
+    become: postgres
+    cwd: /
+    env: ${{ vars.beside.timelines_env }}
+    script: scripts/restore/read-timelines.sh
+    timeout: 2m
   pg_restore_commits:
     for_each: >-
       ${{ not inputs.before and cluster.leader and vars.is_working and not cluster.promoted
@@ -116,7 +124,9 @@ preconditions:
   - id: backup
     check: vars.member.env == nil or vars.side.refusal == nil
     message: ${{ vars.side.refusal }}
-    fix: ${{ postgresql.timeline_choices(vars.side, inputs.before, inputs.backup) }}
+    fix: >-
+      ${{ postgresql.timeline_choices(vars.side, inputs.before, inputs.backup,
+        seen(seen(state, "pg_restore_timelines") or {}, inputs.node or "")) }}
   - id: target
     check: inputs.before ~= nil or not vars.is_working
     message: >-
@@ -346,7 +356,9 @@ steps:
     title: Mark the new timeline, and delete the rest of the side copy
     <<: *on_member
     script: scripts/restore/tidy.sh
-    outputs: { removed: "${{ steps.finish.outputs.kept }}" }
+    outputs:
+      removed: ${{ steps.finish.outputs.kept }}
+      kept: ${{ postgresql.advise_repository_hosts(vars.side, site) }}
 
   # A rewind would need the WAL from before the target, which the new primary lacks.
   - id: rejoin

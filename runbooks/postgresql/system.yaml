@@ -223,6 +223,11 @@ risks:
     before: []
     message: each login to ${{ value.cause }}
     remedy: ${{ value.remedy }}
+  - id: damage
+    if: postgresql.find_damage(cluster, item)
+    before: []
+    message: queries keep failing, because ${{ value.cause }}
+    remedy: ${{ value.remedy }}
   - id: local-only
     if: postgresql.refuses_remote_clients(cluster, site, item)
     before: []

@@ -50,7 +50,8 @@ m.describe_settings = func {
 
 local function advise_subscribing(names)
   return "The restore has disabled the " .. name_all("subscription", "subscriptions", names) .. ", because a publisher does " ..
-    "not send the lost rows again. For a complete copy, drop the subscription, empty its tables, and create it again. " ..
+    "not send the lost rows again. Decide soon, because its publisher keeps WAL for it until the disk is full. " ..
+    "For a complete copy, drop the subscription, empty its tables, and create it again. " ..
     "To accept the gap instead: alter subscription NAME enable"
 end
 
@@ -60,6 +61,17 @@ local function advise_archiving(plan)
     "Add this to its postgresql.conf, restart the server, and take a new backup:\n" ..
     "archive_mode = on\narchive_command = '" .. command .. "'"
 end
+
+-- A repository host calls the server itself (https://pgbackrest.org/user-guide.html#repo-host).
+m.advise_repository_hosts = func {
+  summary = "advise_repository_hosts(plan, site) → what must change there after a restore on a new machine, or an empty text",
+  call = function(plan, site)
+    if not plan.is_new_member or not (plan.repository_hosts or {})[1] then return "" end
+    return "The next backup must reach the new machine. On " .. text.names(plan.repository_hosts) .. ", let pg1-host of the " ..
+      "stanza " .. plan.stanza .. " name " .. (site.nodes[plan.member].address or plan.member) .. ", and renew the ssh " ..
+      "keys or TLS certificates. Then run there: pgbackrest check --stanza=" .. text.shell_word(plan.stanza)
+  end,
+}
 
 m.list_remaining_work = func {
   summary = "list_remaining_work(cluster, plan, facts, report) → what a person must do after the restore",

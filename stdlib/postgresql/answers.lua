@@ -47,7 +47,8 @@ m.parse_member = func {
       if facts.primary == nil then add_disk_trouble(facts) end
       facts.refuses_writes = postgresql.refuses_writes(facts) or nil
       facts.outside_source = sources.find_outside(site, facts.source)
-      facts.client_risks = facts.primary ~= nil and list{ "databases" } or nil
+      facts.client_risks = facts.primary ~= nil and list{ "databases", "damage" } or nil
+      if postgresql.has_only_local_addresses(facts) then facts.listens_locally = true end
       facts.client_failures = postgresql.list_client_failures(facts, site and site.nodes[name].address)
       if facts.cluster_state then add_start(facts) end
       -- A stopped server has no history if it lacks a readable control file, or all WAL files.

@@ -159,19 +159,32 @@ end
 local function judge_foreign_backups(found)
   local newest = found.backups[#found.backups]
   local advice = "Take one with " .. (found.tool == "plain" and "pg_basebackup." or "pgbackrest backup.")
-  if not newest then return { missing = advice } end
-  if not found.is_empty then return { missing = "The backups are of another database. " .. advice } end
+  if not newest then
+    return { missing = advice, doubt = found.is_empty and {
+      database = found.system, what = "has no table, and quorate finds no backup",
+      advice = "If this machine replaces a lost one, mount the disk with the backups. Otherwise this is a new database." } }
+  end
   local age = found.now - newest.started
+  if not found.is_empty then
+    return { missing = "The backups are of another database. " .. advice, doubt = {
+      database = found.system,
+      what = "has tables, but all backups are of another database. The newest is " .. text.span(age) .. " old",
+      advice = "If the present data is right, take a new backup, which ends this warning.",
+      fix = { runbook = "postgresql/restore", inputs = { backup = newest.label },
+              advice = "If this is a new machine, on which an application has only created its tables" } } }
+  end
   return { missing = "The server is empty, and the backups are of another database. Run diagnose.",
            restores = { runbook = "postgresql/restore", age = age, empty_database = found.system,
                         evidence = "It has no table, and the backup " .. newest.label .. " (" .. text.span(age) ..
                           " old) is of another database" } }
 end
 
+local function judge_unreadable(why) return { unchecked = "the backups, because " .. why, unreadable = why } end
+
 m.judge_backups = func {
   summary = "judge_backups(found) → for check --live: the age of the newest backup in the result of parse_backups, or why not",
   call = function(found)
-    if found.why then return { unchecked = "the backups, because pgBackRest reports: " .. found.why } end
+    if found.why then return judge_unreadable("pgBackRest reports: " .. found.why) end
     if not found.tool and found.archives then
       return { unchecked = "the backups, because quorate finds no pgBackRest in archive_command, and base_backups is not set" }
     end
@@ -183,12 +196,9 @@ m.judge_backups = func {
     end
     local own = filter(found.backups, function(backup) return timelines.is_of_system(backup, found.system) end)
     local newest = own[#own]
-    if not newest and found.unreadable[1] then
-      return { unchecked = "the backups, because postgres cannot read " .. found.unreadable[1] }
-    end
-    if not newest and backups.describe_silence(found) and not found.is_empty then
-      return { unchecked = "the backups, because " .. backups.describe_silence(found) }
-    end
+    if not newest and found.unreadable[1] then return judge_unreadable("postgres cannot read " .. found.unreadable[1]) end
+    local silence = not newest and backups.describe_silence(found)
+    if silence and not (found.is_empty and found.backups[1]) then return judge_unreadable(silence) end
     if not newest then return judge_foreign_backups(found) end
     local age, folders = found.now - newest.started, find_folders_on_members(found, own)
     return { newest_age = age, tested_by = "postgresql/test-restore", warnings = list_warnings(found, newest, folders),

@@ -77,13 +77,22 @@ end
 
 local function is_loopback(address) return address == "localhost" or address == "::1" or string.find(address, "^127%.") ~= nil end
 
+m.has_only_local_addresses = func {
+  summary = "has_only_local_addresses(answer) → whether each entry of listen_addresses leads to a loopback address",
+  call = function(facts)
+    return facts.listen_addresses ~= nil and
+      all(facts.listen_addresses, function(one) return is_loopback(one) or contains(facts.local_names or {}, one) end)
+  end,
+}
+
 -- A name in listen_addresses counts only if no other machine can connect.
 local function misses_address(facts, address)
   local wanted, sockets = facts.listen_addresses, facts.sockets
   if not address or not wanted or not (sockets or {})[1] or is_loopback(address) then return false end
   if any({ address, "*", "0.0.0.0", "::" }, function(one) return contains(sockets, one) end) then return false end
   local is_number = not string.find(address, "[^%d.]") or string.find(address, ":")
-  return is_number and contains(wanted, address) or all(sockets, is_loopback) and not all(wanted, is_loopback)
+  return is_number and contains(wanted, address) or
+    all(sockets, is_loopback) and not postgresql.has_only_local_addresses(facts)
 end
 
 m.list_client_failures = func {

@@ -80,8 +80,15 @@ local function describe_query(plan, report)
     without_period(report.check_error or "") .. "."
 end
 
+-- A test proves that the copy equals production, in which an interrupted DROP DATABASE can have left the same database.
+local function list_unusable(plan, report)
+  local invalid = filter(report.invalid or list{}, function(name) return not contains(plan.invalid_in_production or {}, name) end)
+  return concat(map(invalid, function(name) return name .. " is invalid, because a DROP DATABASE has begun" end),
+                report.unusable or list{})
+end
+
 local function describe_check(plan, report)
-  local unusable = report.unusable or list{}
+  local unusable = list_unusable(plan, report)
   if not unusable[1] then return "Each database accepts a login. " .. describe_query(plan, report) end
   return "In the copy, the database " .. table.concat(map(take(unusable, 3), without_period), ". The database ") .. ". " ..
     (unusable[4] and #unusable - 3 .. " more databases are unusable. " or "") ..
@@ -142,7 +149,8 @@ local function list_gaps(plan, report)
   gaps[#gaps + 1] = report.rival_timeline and "Timeline " .. report.rival_timeline .. " has a later commit than the copy, at " ..
     string.gsub(report.rival_commit, "%.%d+", "") .. "+00, so it can be production's. For its data, start a new run with " ..
     "--input timeline=" .. report.rival_timeline .. "."
-  gaps[#gaps + 1] = gaps[1] and ending
+  local asks = plan.is_older_choice and not plan.target.text
+  gaps[#gaps + 1] = (gaps[1] or asks) and ending or nil
   gaps[#gaps + 1] = gaps[1] and plan.omitted
   gaps[#gaps + 1] = plan.backup.has_errors and "pgBackRest has found damaged pages in the backup " .. plan.backup.label .. "."
   for _, folder in ipairs(plan.purpose == "restore" and take(report.misplaced or list{}, 3) or {}) do
@@ -169,7 +177,7 @@ m.describe_side = func {
     return {
       summary = "The backup " .. plan.backup.label .. " (" .. plan.size .. ", " .. plan.age .. " old) has reached " ..
         reached .. ". This took " .. text.span(report.seconds) .. "." .. describe_former_wal(report),
-      check = describe_check(plan, report), check_passed = report.check == "true" and not (report.unusable or {})[1],
+      check = describe_check(plan, report), check_passed = report.check == "true" and not list_unusable(plan, report)[1],
       gap = gaps[1] and table.concat(gaps, " "),
       lacking = lacking[1] and text.plural(#lacking, "the database ", "the databases ") .. text.names(lacking, 20),
       reach = "The side copy runs in " .. report.folder .. " on " .. plan.node .. ". " ..

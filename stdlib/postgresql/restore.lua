@@ -60,9 +60,17 @@ m.list_beyond_archive = func {
   end,
 }
 
+local function describe_last_commit(commits, timeline)
+  local said = commits and seen(commits, "ok") and commits.stdout or ""
+  local time = string.match("\n" .. said, "\n" .. timeline .. " ([^.\n]*)")
+  if time then return " (timeline " .. timeline .. " has its last commit at " .. time .. "+00)" end
+  return said ~= "" and " (the last commit of timeline " .. timeline .. " is not known)" or ""
+end
+
 m.timeline_choices = func {
-  summary = "timeline_choices(plan, before[, backup]) → a `fix` for each history that can be production's, if no member shows it",
-  call = function(plan, before, backup)
+  summary = "timeline_choices(plan, before[, backup, commits]) → a `fix` for each history that can be production's",
+  description = "`commits` is the answer of scripts/restore/read-timelines.sh.",
+  call = function(plan, before, backup, commits)
     if plan.foreign_backup then
       return list{ { runbook = "postgresql/restore", inputs = { backup = plan.foreign_backup, before = before },
                      advice = "If " .. plan.member .. " is a new machine, and you do not need its present data" } }
@@ -70,7 +78,7 @@ m.timeline_choices = func {
     return map(plan.timelines or list{}, function(timeline)
       local origin = timeline == plan.timelines[1] and "comes from a failover or a restore of this cluster" or "comes from a copy"
       return { runbook = "postgresql/restore", inputs = { timeline = timeline, before = before, backup = backup },
-               advice = "If the timeline " .. plan.timelines[1] .. " " .. origin }
+               advice = "If the timeline " .. plan.timelines[1] .. " " .. origin .. describe_last_commit(commits, timeline) }
     end)
   end,
 }

@@ -2,6 +2,7 @@
 
 local times, timelines, text = library "postgresql/times", library "postgresql/timelines", library "common/text"
 local backup_list, other_way = library "postgresql/backup_list", library "postgresql/other_way"
+local readings = library "postgresql/readings"
 local m = {}
 
 local most_branches = 8 -- each costs the fetch of a few WAL files
@@ -93,15 +94,26 @@ local function advise_other_backup(backups, backup, target, tool)
   return "use the backup before it: start a new run with --input " .. text.shell_word("backup=" .. older.label)
 end
 
+local function to_words(entries)
+  return table.concat(map(entries, function(entry) return entry.timeline .. ":" .. entry.begin end), " ")
+end
+
+local function list_archives(found, system)
+  return table.concat(map(filter(backup_list.list_archives(found, system), "repository"), function(archive)
+    return archive.repository .. ":archive/" .. found.stanza .. "/" .. archive.id
+  end), " ")
+end
+
+-- The replay keeps its WAL until half of the side server's max_wal_size is full. Only the whole archive has a known size.
+local function measure_least_wal(found, plan)
+  local last = backup_list.find_archive_end(found, plan.system)
+  local is_known = last and last.timeline == plan.timeline and not plan.target.text
+  return is_known and math.max(0, math.min(last.position - plan.backup.stop, 128 << 20)) or 0
+end
+
 local function build_env(cluster, settings, site, found, plan, choice, options)
   local target, archive_end = plan.target, backup_list.find_archive_end(found, plan.system)
   local is_end_known = archive_end and archive_end.timeline == plan.timeline
-  local function to_words(entries)
-    return table.concat(map(entries, function(entry) return entry.timeline .. ":" .. entry.begin end), " ")
-  end
-  local archives = map(filter(backup_list.list_archives(found, plan.system), "repository"), function(archive)
-    return archive.repository .. ":archive/" .. found.stanza .. "/" .. archive.id
-  end)
   -- Several clusters can share restore_folder.
   local owner = site.name .. "-" .. keys(cluster.members)[1] .. "-" .. (lib.facts(cluster, plan.member).env.UNIT or "")
   return postgresql.extend(postgresql.backups_env(cluster, settings, plan.member, plan.node), {
@@ -110,11 +122,12 @@ local function build_env(cluster, settings, site, found, plan, choice, options)
     SIDE_OWNER = "-" .. string.gsub(owner, "[^%w.-]", "_"),
     BACKUP = plan.backup.label, BACKUP_TIMELINE = plan.backup.timeline, BACKUP_KIB = plan.backup.bytes // 1024,
     BACKUP_FILE = plan.backup.first_file or "", IS_MEASURED = options.beside == true,
+    WAL_KIB = measure_least_wal(found, plan) // 1024,
     IF_FULL = "Free space there" .. (options.beside and "" or ", or set restore_folder or restore_on under 'with'"),
     IF_DAMAGED = plan.if_damaged, SYSTEM = plan.system or "", TIMELINE = plan.timeline,
     HISTORY = to_words(choice.path), BRANCHES = target.seconds and to_words(take(choice.branches, most_branches)) or "",
     RIVALS = not target.text and to_words(take(choice.rivals, most_branches)) or "",
-    BACKUP_TIME = times.format_time(plan.backup.started), ARCHIVES = table.concat(archives, " "),
+    BACKUP_TIME = times.format_time(plan.backup.started), ARCHIVES = list_archives(found, plan.system),
     REPOSITORY = plan.backup.repository or "", WAL_REPOSITORY = backup_list.find_last_repository(found) or "",
     TARGET_TYPE = target.lsn and "lsn" or target.seconds and "time" or "", TARGET = target.text or "",
     ARCHIVE_END = is_end_known and archive_end.position or "",
@@ -151,6 +164,9 @@ local function fill_plan(plan, cluster, settings, site, answer, options)
   local choice = timelines.choose(cluster, found, plan.member, plan.system, own, options.timeline)
   plan.timelines, plan.timeline, plan.notes = choice.timelines, choice.timeline, list{ choice.note }
   plan.omitted, plan.has_rivals = choice.omitted, choice.omitted ~= nil or (choice.rivals or {})[1] ~= nil
+  plan.is_older_choice = choice.is_older_choice
+  plan.timelines_env = choice.timelines and postgresql.extend(postgresql.backups_env(cluster, settings, plan.member, plan.member),
+    { RIVALS = to_words(choice.rivals), ARCHIVES = list_archives(found, plan.system), BACKUP_FILE = own[#own].first_file or "" })
   if choice.refusal then return "timeline", choice.refusal end
   local usable = filter(own, function(backup) return timelines.is_on_path(choice.path, backup.timeline, backup.stop) end)
   if not usable[1] then
@@ -184,6 +200,8 @@ local function fill_plan(plan, cluster, settings, site, answer, options)
     table.insert(plan.notes, "The newer backup " .. newest.label .. " has damaged pages, as pgBackRest reports.")
   end
 
+  plan.repository_hosts = unique(map(filter(found.places, "host"), "host"))
+  plan.stanza = found.stanza
   plan.silence = backup_list.describe_silence(found)
   plan.archive_command = found.stanza and other_way.call_pgbackrest(found.stanza, found.config) .. " archive-push %p"
   plan.notes[#plan.notes + 1] = plan.silence and plan.silence .. "."
@@ -193,7 +211,7 @@ local function fill_plan(plan, cluster, settings, site, answer, options)
   plan.if_damaged = advise_other_backup(usable, plan.backup, target, found.tool)
   plan.env = build_env(cluster, settings, site, found, plan, choice, options)
   plan.size, plan.age = text.bytes(plan.backup.bytes), text.span(found.now - plan.backup.started)
-  plan.is_tight = (found.room or 0) < plan.backup.bytes
+  plan.is_tight = (found.room or 0) < plan.backup.bytes + measure_least_wal(found, plan)
   if options.beside and (settings.restore_on or settings.restore_folder) then
     table.insert(plan.notes, "It ignores restore_on and restore_folder, because only a copy beside the data can replace it.")
   end
@@ -210,6 +228,8 @@ m.plan_side = func {
                    is_beside = node == options.member and (options.beside or not settings.restore_folder) }
     local own = cluster.leader == options.member and lib.facts(cluster, options.member).env or {}
     plan.production = own.PGHOST and { host = own.PGHOST, port = own.PGPORT or 5432 } or nil
+    local production = options.purpose == "test" and readings.known_facts(cluster, cluster.leader or "") or {}
+    plan.invalid_in_production = production.invalid_databases
     plan.kind, plan.refusal = fill_plan(plan, cluster, settings, site, answer, options)
     return plan
   end,

@@ -54,7 +54,19 @@ local barman = { rule = "host replication streaming_barman 10.0.0.9 255.255.255.
 local full = { "/ has 9 MB free, but needs 40 MB." }
 
 -- Each case has: its promise, the answers, the member, a part of the result or false for no risk, and changes of the answers.
+local function damaged(kind, table_kind)
+  return { ["node1.server_log"] = { damage = { kind = kind, count = 3, age = 5, file = "base/5/9", database = "shop",
+                                               table = table_kind and "orders", table_kind = table_kind } } }
+end
 local cases = {
+  find_damage = {
+    { "an index", "healthy", "node1", "reindex index orders;", damaged("page", "i") },
+    { "a table beside a replica", "healthy", "node1", "postgresql/switchover", damaged("page", "r") },
+    { "a file without a name", "healthy", "node1", "the file base/5/9 is unreadable", damaged("file") },
+    { "a file that can be whole", "healthy", "node1", "only if the file is gone", damaged("file", "r") },
+    { "shared memory", "healthy", "node1", "RemoveIPC=no", damaged("shared") },
+    { "a replica", "healthy", "node2", "postgresql/rejoin", { ["node2.server_log"] = damaged("page", "i")["node1.server_log"] } },
+  },
   find_failed_reading = {
     { "a failed script", "healthy", "node2", "psql: too many clients", { ["node2.readiness"] = failed } },
     { "a timeout", "healthy", "node2", "timed out", { ["node2.commands"] = E.unobserved("timed out") } },

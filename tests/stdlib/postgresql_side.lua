@@ -188,6 +188,12 @@ local function print_info(repositories)
   return "tool\tpgbackrest\npgbackrest\t[]"
 end
 
+H.test("the room counts the WAL of the whole archive, but not that before a target", function()
+  H.same((0xA000000 - 0x2000100) // 1024, plan({ print_info { { -3 } } }).env.WAL_KIB)
+  H.same(true, plan({ print_info { { -3 } } }).is_tight)
+  H.same(0, plan({ print_info { { -3 } } }, { before = "0/3000000" }).env.WAL_KIB)
+end)
+
 H.test("the backup comes from the repository that has it, and a silent repository is a gap", function()
   local both = plan({ print_info { { -9 }, { -3 } } })
   H.same("F3", both.backup.label)

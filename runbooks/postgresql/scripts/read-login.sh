@@ -12,8 +12,9 @@ member=$STANDBY owner=$OWNER login=$SITE_LOGIN
 
 data=$(saved_folder "$PGDATA") own=''
 [ -d "$data" ] || data=$PGDATA
-[ ! -e "$CONFIG/postgresql.conf" ] ||
-  own=$("$BIN/postgres" -C primary_conninfo -D "$CONFIG" --data-directory="$data")
+# All output of this script becomes a secret, so a notice of postgres would hide its paths on later screens.
+read_own() { "$BIN/postgres" -C primary_conninfo -D "$CONFIG" --data-directory="$data"; }
+[ ! -e "$CONFIG/postgresql.conf" ] || own=$(read_own 2>/dev/null) || own=$(read_own)
 [ "$login$own" ] || { echo "$owner has no primary_conninfo. Set 'login' under 'with'." >&2; exit 1; }
 
 # Other users cannot read the environment of a program.

@@ -71,7 +71,7 @@ if [ "$answer" ]; then
     # After a restart, the server does not know the end of the WAL that it has received.
     [ "$position" ] || ! find_last_wal || position=$end
   fi
-  case $others in *'"listen_addresses" : ['*) add_sockets "$port" ;; esac
+  case $others in *'"listen_addresses" : ['*) add_sockets "$port"; add_local_names "$others" ;; esac
   for link in "$data"/pg_tblspc/[1-9]*; do
     set -- "$link"/PG_*
     [ ! -L "$link" ] || [ -e "$1" ] || has_no_tables "${link##*/}" || { add_text lost_tablespace "$(readlink "$link")"; break; }

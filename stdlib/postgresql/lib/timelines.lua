@@ -73,7 +73,14 @@ local function describe(path)
   return "timeline " .. last.timeline .. ", which has left timeline " .. parent.timeline .. " at " .. times.format_lsn(last.begin)
 end
 
--- Returns { path, timeline, branches, rivals, note, omitted, position }, or { refusal, timelines }.
+-- Where the own WAL of each of the two timelines begins, as { timeline, begin }.
+local function list_rivals(histories, newest, own, backups)
+  local path = find_path({}, histories, newest)
+  local branch = find(lib.list_branches(path, histories), function(one) return one.timeline == own end)
+  return list{ path[#path], branch or { timeline = own, begin = backups[#backups].stop } }
+end
+
+-- Returns { path, timeline, branches, rivals, note, omitted, is_older_choice, position }, or { refusal, timelines, rivals }.
 -- `position` is how far a member proves that the WAL goes. `rivals` are the branches of a timeline that no member confirms.
 -- A later timeline in the archive comes from a failover, or from a copy that a person has promoted. Only the members know which.
 function lib.choose(cluster, found, name, system, backups, wanted)
@@ -87,8 +94,10 @@ function lib.choose(cluster, found, name, system, backups, wanted)
   if wanted and wanted ~= 1 and not contains(concat(in_archive, in_members), wanted) then
     return { refusal = "Neither the archive nor a member has the timeline " .. wanted .. ". Omit --input timeline." }
   end
-  if newest and not wanted and not leader and count(known) < count(cluster.members) then
-    return { timelines = list{ newest, own }, refusal = "The archive has " .. describe(find_path({}, histories, newest)) ..
+  local is_unconfirmed = newest and not leader and count(known) < count(cluster.members)
+  if is_unconfirmed and not wanted then
+    return { timelines = list{ newest, own }, rivals = list_rivals(histories, newest, own, backups),
+      refusal = "The archive has " .. describe(find_path({}, histories, newest)) ..
       ", but no member confirms that production has used it. If it comes from a failover or a restore of this cluster, add " ..
       "--input timeline=" .. newest .. ". If it comes from a copy, add --input timeline=" .. own .. "." }
   end
@@ -97,7 +106,7 @@ function lib.choose(cluster, found, name, system, backups, wanted)
   choice.rivals = wanted and not contains(in_members, wanted) and lib.list_branches(choice.path, histories) or list{}
   if newest and wanted and newest > wanted then
     choice.omitted = "The copy lacks the commits of " .. describe(find_path({}, histories, newest)) .. "."
-    choice.note = choice.omitted
+    choice.note, choice.is_older_choice = choice.omitted, is_unconfirmed
   elseif newest and not wanted then
     choice.note = "The archive also has " .. describe(find_path({}, histories, newest)) .. ". Production lacks it, so the " ..
       "copy stays on timeline " .. timeline .. ". A restore without quorate would follow the other one."

@@ -72,3 +72,33 @@ shows() { type_in 'quorate diagnose' && names "$screen" "$@"; }
 	change 'alter database shop reset all' 'alter system set default_transaction_read_only = on' 'select pg_reload_conf()'
 	await_fault default_transaction_read_only
 }
+
+@test "damage is a fault while clients keep meeting it, and the advice names its object" {
+	sql node1 'create table notes as select generate_series(1, 9999) as id; create index notes_id on notes (id); checkpoint'
+	file=$(sql node1 "select pg_relation_filepath('notes_id')")
+	on node1 "systemctl stop $unit; yes | dd of=$data/$file bs=8192 seek=1 count=1 iflag=fullblock conv=notrunc
+		systemctl start $unit"
+	until_ 30 led_by node1
+	run ! sql node1 'select from notes where id = 1'
+	run ! sql node1 'select 1 / 0'
+	run ! sql node1 'select 1 / 0'
+	shows 'invalid page'
+	exits "$screen" 0
+	run ! sql node1 'select from notes where id = 1'
+	shows 'the index notes_id of the database postgres' 'reindex index notes_id;'
+	exits "$screen" 1
+	sql node1 'reindex index notes_id'
+	until_ 120 is_healthy
+}
+
+@test "the log keeps the name of a setting, and a host name at a loopback address is no fault" {
+	on node3 "systemctl stop $unit; cd /; runuser -u postgres -- $bin/pg_resetwal -f --wal-segsize=16 $data
+		echo 'min_wal_size = 2MB' >>$data/postgresql.auto.conf; systemctl start $unit || true"
+	await_fault '"min_wal_size" must be'
+	write_site 'postgresql: { system: postgresql, members: [node1] }'
+	on node1 "echo '127.0.1.1 own.example' >>/etc/hosts; echo \"listen_addresses = 'own.example'\" >>$data/postgresql.auto.conf
+		systemctl restart $unit"
+	until_ 30 sql node1 'select pg_drop_replication_slot(slot_name) from pg_replication_slots'
+	shows
+	exits "$screen" 0
+}

@@ -112,6 +112,38 @@ create_shop() {
 	archive_rows two
 }
 
+@test "an empty server with unreadable backups is a fault, and one with tables gets a warning until its first backup" {
+	use_plain_backups
+	take_backup one
+	archive_rows one
+	replace_server
+	on node1 'mv /srv/base /srv/away'
+	type_in 'quorate repair'
+	exits "$screen" 1
+	names "$screen" 'cannot read its backups' /srv/base
+	on node1 'install -d -o postgres /srv/base'
+	type_in 'quorate repair'
+	exits "$screen" 0
+	names "$screen" 'finds no backup'
+	on node1 'rmdir /srv/base; mv /srv/away /srv/base'
+	sql node1 'create table migrations ()'
+	type_in 'quorate repair'
+	exits "$screen" 0
+	names "$screen" 'of another database' backup=one
+	take_backup two
+	type_in 'quorate repair'
+	names_not "$screen" 'of another database'
+}
+
+@test "the restore test accepts a database that is invalid in production, too" {
+	use_plain_backups
+	sql node1 'create database tenant'
+	sql node1 "update pg_database set datconnlimit = -2 where datname = 'tenant'"
+	take_backup one
+	type_in 'quorate run postgresql/test-restore --yes'
+	exits "$screen" 0
+}
+
 @test "settings that the operator has changed during a break stay" {
 	use_plain_backups "restore_check: 'select false'"
 	configure node1 "work_mem = '7MB'"
@@ -208,6 +240,21 @@ create_shop() {
 	same /srv/disk/pg_wal on node1 readlink "$data/pg_wal"
 }
 
+@test "the question about timelines shows the last commits in an archive of pgBackRest" {
+	use_pgbackrest
+	use_site
+	archive_rows one
+	as_postgres node1 "sh -ec 'mkdir -m 700 /tmp/copy; cd /tmp/copy; $backrest --pg1-path=\$PWD --no-delta restore
+		echo max_connections = 100 >postgresql.conf; echo local all all peer >pg_hba.conf
+		$bin/pg_ctl start -sD . -l log -o \"-p 5499 -k /tmp -c hot_standby=off -c archive_mode=on\"
+		until $bin/psql -h /tmp -p 5499 -c \"delete from entries\"; do sleep 0.2; done; $bin/pg_ctl stop -sD .
+		for file in pg_wal/*.history pg_wal/00000002????????????????; do $backrest archive-push \$PWD/\$file || true; done'"
+	archive_rows two
+	crash node1
+	on node1 "systemctl stop $unit; find $data -mindepth 1 -delete; cp /etc/shop.conf /etc/pgbackrest.conf"
+	restore 4 '--discard node1' 'timeline 1 has its last commit at' 'timeline 2 has its last commit at'
+}
+
 @test "a timeline that no member confirms is doubted if its parent has later commits" {
 	use_plain_backups
 	take_backup one
@@ -220,12 +267,15 @@ create_shop() {
 	on node1 "echo \"restore_command = 'cp /srv/wal/%f %p'\" >>$config/postgresql.conf"
 	crash node1
 	on node1 "systemctl stop $unit; find $data -mindepth 1 -delete"
+	restore 4 '--discard node1' 'timeline 1 has its last commit at' 'timeline 2 has its last commit at'
 	restore 5 '--input timeline=2 --discard node1' 'Timeline 1 has a later commit' '--input timeline=1'
 	newest=$(on node1 "ls /srv/wal | grep -xE '00000001.{16}' | tail -n 1")
 	on node1 "echo \"restore_command = 'test %f != $newest || exit 126; cp /srv/wal/%f %p'\" >>$config/postgresql.conf"
 	restore 5 '--input timeline=2 --discard node1' 'could not search the archive'
 	on node1 "sed -i '\$d' $config/postgresql.conf"
-	restore 0 '--input timeline=1 --discard node1'
+	restore 5 '--input timeline=1 --discard node1' 'lacks the commits of timeline 2'
+	type_in 'quorate resume last --done doubt --yes'
+	exits "$screen" 0
 	same 600 count_entries
 }
 

@@ -51,6 +51,8 @@ load postgresql
 @test "the other replica follows although the primary has died in the middle of a WAL record" {
 	local is_cut="select (pg_last_wal_receive_lsn() - '0/0') % 8192 = 0
 		and pg_last_wal_receive_lsn() - pg_last_wal_replay_lsn() > 50000"
+	# As with archive_timeout, these files are nearly empty.
+	sql node1 "$(yes "select from pg_logical_emit_message(true, 'a', 'a'); select from pg_switch_wal();" | head -n 18)"
 	sql node3 'select from pg_wal_replay_pause()'
 	put node1 second
 	kept=$(contents node1)

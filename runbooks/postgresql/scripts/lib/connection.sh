@@ -24,6 +24,15 @@ find_ipv4_connection() {
   echo "$((address & 255)).$((address >> 8 & 255)).$((address >> 16 & 255)).$((address >> 24)):$((0x${line#*:}))"
 }
 
+# add_local_names FACTS: adds the names in listen_addresses that lead only to this machine. Debian gives its own name 127.0.1.1.
+add_local_names() {
+  names=${1#*'"listen_addresses" : ['}
+  add_lines local_names "$(printf '%s\n' "${names%%]*}" | tr -d '"' | tr , '\n' | grep '^[A-Za-z]' | while read -r name; do
+    addresses=$(timeout 2 getent ahosts "$name") || continue
+    printf '%s\n' "$addresses" | grep -qvE '^(127\.|::1 )' || echo "$name"
+  done)"
+}
+
 # add_sockets PORT: adds the addresses at which a program listens on this port. The server starts if it gets one of its addresses:
 # https://www.postgresql.org/docs/15/runtime-config-connection.html#GUC-LISTEN-ADDRESSES
 add_sockets() {

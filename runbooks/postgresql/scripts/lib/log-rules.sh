@@ -7,6 +7,7 @@
 #   stop     severe only while the server is down. Each line of a start that has not ended has this topic
 #   crash    stays after the next start, because it explains this start
 #   memory   the same
+#   page, file, shared: damage that clients meet. It is a fault while it recurs
 #   link, archive, writes: severe only while the member does not stream, does not archive, or leads
 log_rules='
 none 0 ^FATAL: (the database system is|terminating (connection due to (admin|unexpected|idle|transaction)|autovacuum|background))
@@ -26,12 +27,17 @@ crash 1 ^PANIC: |^LOG: .*[(]PID [0-9]+[)] was terminated by signal|^[A-Z]+: coul
 server 3 ^FATAL: (.*authentication failed|no pg_hba.conf entry|pg_hba.conf rejects|(role|database) .* (does not exist|is not))
 server 3 ^FATAL: permission denied|^(ERROR|FATAL): .* due to conflict with recovery
 server 3 ^LOG: could not accept SSL .*(certif|unknown ca)
+server 1 ^(LOG|WARNING|ERROR): could not .*Too many open files
+page 1 ^ERROR: (invalid page in block|[0-9]+ invalid pages among)
+file 1 ^ERROR: could not (open|read) (file|blocks? [0-9.]+ in file) "(base|global|pg_tblspc)/[0-9]
+file 1 ^ERROR: could not access status of transaction
+shared 1 ^(ERROR|FATAL): could not open shared memory segment
 server 1 ^(ERROR|WARNING): (invalid page|page verification failed|could not (read|write) block|could not access status of trans)
 server 1 ^ERROR: (missing chunk|unexpected chunk|found (xmin|xmax|multixact)|compressed .*data is corrupt)
 server 1 ^ERROR: index .* (contains|is not a)
 server 1 ^(ERROR|WARNING): (database is not accepting|database .* must be vacuumed|multixact .* limit|.*oldest .* far in the past)
 server 1 ^ERROR: (nextval: reached|out of shared memory)|^WARNING: .* has a collation version mismatch
-server 1 ^(LOG|WARNING|ERROR): could not .*(Input/output error|Read-only file system|Too many open files|quota exceeded)
+server 1 ^(LOG|WARNING|ERROR): could not .*(Input/output error|Read-only file system|quota exceeded)
 server 2 ^(ERROR|WARNING): could not (open|read|write|extend|fsync|truncate|create|access|rename|remove) .*(file|directory)
 server 2 ^ERROR: (could not (load library|resize)|temporary file size exceeds|all replication slots)|^WARNING: out of .* slots
 server 1 ^LOG: (could not fork|out of file descriptors|invalidating .*slot|could not bind .*in use)
@@ -43,19 +49,23 @@ settings 1 ^LOG: (could not (open|load|access) .*(configuration|certificate|key)
 stop 1 ^host: .*(Main process exited, code=(killed|dumped)|Failed (at step|to (locate|execute))|Dependency failed|timed out)
 stop 1 ^program: (postgres: |Error: [^/]|Error: .* (is not accessible|does not exist)|.*error while loading shared libraries)'
 
+list_setting_names() { as_postgres "$BIN/postgres" --describe-config 2>/dev/null </dev/null | cut -f 1; }
+
 # judge_log FORMAT STATE [TOPICS [ROLE]]: reads the output of print_catalogs and split_log_records.
-#   FORMAT  json: the reading server_log. text: the last severe lines
+#   FORMAT  json: the line of print_damage, and then the fields of the reading server_log. text: the last severe lines
 #   STATE   running: the last ten minutes count. stopped: the last ten minutes of the log
 #   TOPICS  some of link, archive and writes
 #   ROLE    the role with which quorate tests logins
 judge_log() {
-  LOG_RULES=$log_rules LOG_ROLE=${4-} LC_ALL=C awk -v format="$1" -v state="$2" -v topics="${3-}" -v now="$(date +%s)" \
-    "$english_awk"'
-    # A quoted text stays only after a word that makes it a name. A value can contain quotes, so the mask ends at the last one.
+  LOG_SETTINGS=$(list_setting_names) LOG_RULES=$log_rules LOG_ROLE=${4-} LC_ALL=C \
+    awk -v format="$1" -v state="$2" -v topics="${3-}" -v now="$(date +%s)" "$english_awk"'
+    # A quoted text stays only after a word that makes it a name, or if it is a setting. A value can contain quotes, so the mask
+    # ends at the last one.
     function mask(text,   done, at) {
       for (done = ""; (at = index(text, "\"")); text = substr(text, RLENGTH + 1)) {
         done = done substr(text, 1, at - 1); text = substr(text, at)
-        if (done ~ names && match(text, /^"[^"= ]*"|^"[a-z ]+ worker"/)) done = done substr(text, 1, RLENGTH)
+        if (match(text, /^"[^"= ]*"|^"[a-z ]+ worker"/) && (done ~ names || substr(text, 2, RLENGTH - 2) in is_setting))
+          done = done substr(text, 1, RLENGTH)
         else { if (!match(text, /^".*"/)) match(text, /.*/); done = done "\"...\"" }
       }
       text = done text
@@ -100,7 +110,7 @@ judge_log() {
     function forget(pattern,   i) { for (i = oldest + 1; i <= count; i++) if (topic_of[i] ~ pattern) topic_of[i] = "none" }
     function follow_event(message,   word) {
       if (message ~ /^starting PostgreSQL/) {
-        is_new = is_starting = 1; forget("^(server|settings|stop|link|archive|writes)$")
+        is_new = is_starting = 1; forget("^(server|settings|stop|link|archive|writes|page|file|shared)$")
       } else if (message ~ /^entering standby mode/ && is_new && state == "running") oldest = count
       else if (message ~ /^database system is ready to accept/) { is_new = is_starting = 0; forget("writes|stop") }
       else if (message ~ /^database system is shut down/) is_starting = 1
@@ -147,6 +157,19 @@ judge_log() {
       if (topic_of[i] ~ /^(link|archive|writes)$/) return index(topics, topic_of[i])
       return topic_of[i] != "none" && (topic_of[i] != "stop" || state == "stopped")
     }
+    # Prints "COUNT AGE TOPIC FILE" for the newest damage that recurs. It has ended after twice its longest gap, and 30 s.
+    function print_damage(   i, key, number, last, gap, best) {
+      for (i = oldest + 1; i <= count; i++) if (topic_of[i] ~ /^(page|file|shared)$/) {
+        match(lines[i], /(base|global|pg_tblspc|pg_xact)\/[^" ]*/)
+        key = topic_of[i] " " substr(lines[i], RSTART, RSTART ? RLENGTH : 0)
+        if (number[key]++ && time_of[i] - last[key] > gap[key]) gap[key] = time_of[i] - last[key]
+        last[key] = time_of[i]
+      }
+      for (key in number)
+        if (number[key] > 1 && now - last[key] <= 30 + 2 * gap[key] && (!best || last[key] > last[best])) best = key
+      if (!best || state != "running") print ""
+      else printf "%d %.0f %s\n", number[best], (now > last[best] ? now - last[best] : 0), best
+    }
     function tidy(text) { sub(/^(host|program): /, "", text); return substr(text, 1, 300) }
     BEGIN {
       names = "([Uu]ser|[Rr]ole|file|directory|relation|table|index|database|parameter|slot|segment|sequence|constraint|address" \
@@ -159,6 +182,7 @@ judge_log() {
         "|processing remote data|line [0-9]+ of configuration file)"
       foreign_quotes = "\302\253|\302\273|\342\200\234|\342\200\235|\342\200\236"
       role = ENVIRON["LOG_ROLE"]
+      for (n = split(ENVIRON["LOG_SETTINGS"], row, "\n"); n > 0; n--) is_setting[row[n]] = 1
       for (n = split(ENVIRON["LOG_RULES"], row, "\n"); rules + 1 < n; ) {
         split(row[++rules + 1], column, " "); rule_topic[rules] = column[1]; rule_minimum[rules] = column[2] + 0
         rule_pattern[rules] = substr(row[rules + 1], length(column[1] column[2]) + 3)
@@ -180,11 +204,12 @@ judge_log() {
         if (topic_of[n] == "memory") lacks_memory = 1
       }
       if (format == "text") { for (n = total > 8 ? total - 7 : 1; n <= total; n++) print shown[n]; exit }
-      printf "{\"lacks_memory\": %s, \"lines\": [", lacks_memory ? "true" : "false"
+      print_damage()
+      printf "\"lacks_memory\": %s, \"lines\": [", lacks_memory ? "true" : "false"
       for (n = total > 500 ? total - 499 : 1; n <= total; n++) {
         gsub(/\\/, "/", shown[n]); gsub(/"/, "\\\"", shown[n])
         printf "{\"age\": %s, \"text\": \"%s\"}%s", ages[n], shown[n], n < total ? ", " : ""
       }
-      print "]}"
+      print "]"
     }'
 }

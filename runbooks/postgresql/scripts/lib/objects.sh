@@ -10,7 +10,6 @@ add_objects() {
     else 'closed' end || ' ' || datname from pg_database order by datname")
   while read -r condition database; do
     case $condition in
-    invalid) unusable="$unusable$database is invalid, because a DROP DATABASE has begun$line_end" ;;
     open)
       if said=$(export PGDATABASE="$database"; "$1" -c "select current_database() || '.' || relname from pg_catalog.pg_class
         where relpersistence = 'u' and relkind = 'r' order by 1 limit 20" 2>&1 </dev/null); then
@@ -26,6 +25,7 @@ END
   subscriptions=$("$1" -d postgres -c 'select subname from pg_subscription where subenabled order by 1')
   slots=$("$1" -d postgres -c "select slot_name from pg_replication_slots where slot_type = 'logical' and not temporary")
   add_lines databases "$(printf '%s\n' "$databases" | sed -nE 's/^(open|closed) //p')"
+  add_lines invalid "$(printf '%s\n' "$databases" | sed -n 's/^invalid //p')"
   add_lines unusable "$unusable"
   add_lines unlogged "$unlogged"
   add_lines subscriptions "$subscriptions"

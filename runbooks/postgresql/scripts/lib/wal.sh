@@ -64,7 +64,7 @@ add_history() {
 
 omit_incomplete_record() {
   [ "$size" ] && [ "$timeline" ] || return 0
-  start=$((position - 16 * 1024 * 1024))
+  start=$(((position - 16 * 1024 * 1024) / size * size)) # after a switch, the rest of a file has no records
   # WAL before the checkpoint can be missing, and WAL before the fork is in other files.
   for limit in $redo ${begin#@}; do
     [ "$start" -ge "$(bytes "$limit")" ] || start=$(bytes "$limit")

@@ -5,6 +5,7 @@
 # shellcheck disable=SC2034,SC2154 # the included files set and read the variables
 set -e
 . ./../side/lib/feeder.sh # include
+. ./../lib/places.sh # include
 
 # Prints a word TIMELINE:BEGIN for each timeline of the member, as in HISTORY.
 print_own_history() (
@@ -100,17 +101,14 @@ summarize() {
     }'
 }
 
-# Replaces TABLESPACE/DATABASE/FILE by the names that the running server knows. The long values of a table have their own file.
+ask_names() { PGDATABASE=$1 "$BIN/psql" -XAtqw -c "$2"; }
+
+# Replaces TABLESPACE/DATABASE/FILE by the names that the running server knows.
 name_places() {
   while IFS= read -r line; do
-    place=${line##*"$tab"} database='' table=''
     case $line in
     drop* | change*)
-      numbers=${place#*/}
-      database=$("$BIN/psql" -XAtqw -d postgres -c "select datname from pg_database where oid = ${numbers%/*}") || true
-      [ -z "$database" ] || table=$(PGDATABASE=$database "$BIN/psql" -XAtqw -c "select coalesce(
-        (select oid::regclass from pg_class where reltoastrelid = file), file)
-        from pg_filenode_relation(${place%%/*}, ${place##*/}) as file" 2>/dev/null) || true
+      name_place "${line##*"$tab"}"
       printf '%s\t%s\t%s\n' "${line%"$tab"*}" "$database" "$table" ;;
     *) printf '%s\n' "$line" ;;
     esac

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Prints a line "KIND KIB DISK FOLDER" for each folder that a copy of BACKUP needs, for postgresql.judge_room. It changes nothing.
-# The kinds are need (for the files of the backup), room (that the copy may take), copy (an old one) and tables (of the member).
+# The kinds are need (for the backup and its WAL), room (that the copy may take), copy (an old one) and tables (of the member).
 # shellcheck disable=SC2034,SC2154 # the included files set and read the variables
 set -e
 . ./lib/layout.sh # include
@@ -59,7 +59,7 @@ ${own:-$location}"
 done <<END
 $tablespaces
 END
-put need "$rest" "$side"
+put need $((rest + ${WAL_KIB:-0})) "$side"
 printf '%s\n' "$places" | find_disks | while read -r allowed _ folder; do put room "$allowed" "$folder"; done
 list_parts | put_sizes copy
 list_tables | put_sizes tables
