@@ -44,13 +44,13 @@ on_each() {
 	return $failed
 }
 
-# run_hook NAME [NODE]: calls this function of each trait that has it.
+# run_hook NAME [NODE]: calls this function of each trait and circumstance that has it.
 run_hook() {
-	local trait kind group named
-	for trait in "${traits[@]}"; do
+	local trait kind group named needs corrected
+	for trait in "${traits[@]/#/traits/}" "${circumstances[@]/#/circumstances/}"; do
 		unset -f "$1"
 		# shellcheck disable=SC1090
-		. "$system/traits/$trait.sh"
+		. "$system/$trait.sh"
 		declare -F "$1" >/dev/null || continue
 		if [[ $1 = verify ]]; then
 			verify || { echo "$trait has changed"; return 1; }
@@ -133,8 +133,9 @@ run_quorate() {
 	screen=$records/$1.out status=0
 	shift
 	note "quorate $*"
-	env -C "$work" PATH="$work/bin:$PATH" HOME="$work" XDG_STATE_HOME="$work" NO_COLOR=1 QUORATE_SITE="$work/site.yaml" \
-		DOCKER_HOST="unix://$work/none.sock" timeout --foreground -k 10 900 "$QUORATE" "$@" </dev/null >"$screen" 2>&1 || status=$?
+	env -C "$work" PATH="$work/bin:$PATH" HOME="$work" XDG_STATE_HOME="${state_home:-$work}" NO_COLOR=1 \
+		QUORATE_SITE="$work/site.yaml" DOCKER_HOST="unix://$work/none.sock" \
+		timeout --foreground -k 10 900 "$QUORATE" "$@" </dev/null >"$screen" 2>&1 || status=$?
 	note "status $status"
 }
 

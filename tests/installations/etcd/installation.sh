@@ -7,6 +7,7 @@ unit=etcd program=/usr/bin/etcd data=/var/lib/etcd/default log_folder='' api=3
 scheme=http client_port=2379 peer_port=2380
 # The state `new` stays, as in most guides, so that each repair meets it.
 accepted=(--accept-risk cluster-state)
+nightly=('run etcd/backup --yes --input folder=nightly-backups')
 more_options=() client_variables=() site_settings=()
 
 host_of() { address "$1"; }

@@ -1,18 +1,24 @@
 # shellcheck shell=bash disable=SC2154,SC2034
-# The installation of ../postgresql with one replica, and with an archive on a further machine. Each fault needs a restore.
+# The installation of ../postgresql with its traits, and with an archive on a further machine. Each fault needs a restore.
 # Source: https://www.postgresql.org/docs/15/continuous-archiving.html
 #
 # Six seeds in a row have each version with each backup tool. QUORATE_BACKUP_TOOL (pgbackrest or plain) replaces the seed's
-# tool, unless a trait or the fault has a line needs_tool=TOOL. A trait can also define `after_backup`, and `after_target`
-# for changes that the restore must undo.
+# tool, unless the circumstance or the fault has a line needs_tool=TOOL. A circumstance has the hooks of a trait, and also
+# `after_backup`, and `after_target` for changes that the restore must undo. QUORATE_CIRCUMSTANCES replaces the seed's.
 
-trial_count=9
+trial_count=12
 
-# A fault with a line without_group=WORD has no trait of this group.
-without_group=$(sed -n 's/^without_group=//p' "$system/faults/$fault.sh")
-mapfile -t traits < <(for trait in "${traits[@]}"; do
-	[[ -z $without_group || $(read_field "$trait" group) != "$without_group" ]] && echo "$trait"
-done)
+mapfile -t circumstances < <(list_names circumstances)
+read -ra circumstances <<<"${QUORATE_CIRCUMSTANCES-${circumstances[(seed + seed / 6) % 6]-}}"
+
+# These trials have their own archive. A fault with the line is_single=yes, and one circumstance, have no replica.
+unmet='own-archive'
+if grep -qx is_single=yes "$system/faults/$fault.sh" || [[ ${circumstances[*]} = without-replica ]]; then
+	unmet+='|replicas'
+	[[ ${circumstances[*]} != failover-since ]] || circumstances=()
+fi
+mapfile -t traits < <(for trait in "${traits[@]}"; do [[ $(read_field "$trait" needs) =~ ^($unmet)$ ]] || echo "$trait"; done)
+echo "# seed $seed: QUORATE_TRAITS='${traits[*]}' QUORATE_CIRCUMSTANCES='${circumstances[*]}'" >&3
 # shellcheck source=../postgresql/installation.sh
 . "$here/postgresql/installation.sh"
 # shellcheck source=operator.sh
@@ -21,14 +27,16 @@ done)
 . "$system/own-restore.sh"
 
 tools=(pgbackrest plain)
-needs_tool=$(cd "$system" && printf '%s.sh\n' "faults/$fault" "${traits[@]/#/traits/}" | xargs sed -n 's/^needs_tool=//p')
+needs_tool=$(cd "$system" && printf '%s.sh\n' "faults/$fault" "${circumstances[@]/#/circumstances/}" |
+	xargs sed -n 's/^needs_tool=//p')
 tool=${QUORATE_BACKUP_TOOL:-${tools[seed % 2]}}
 [[ -z $needs_tool ]] || tool=${needs_tool%%$'\n'*}
 echo "# seed $seed: QUORATE_BACKUP_TOOL=$tool" >&3
 # shellcheck disable=SC1090
 . "$system/$tool.sh"
 
-machine_count=3 writable=(node1 node2) helper=node3
+machine_count=4
+[[ $unmet != *replicas ]] || machine_count=2 writable=(node1) helper=node2 leaves=()
 init_options+=' --wal-segsize=4'
 server_settings+=('archive_mode = on' 'min_wal_size = 8MB' 'wal_keep_size = 8MB')
 
@@ -38,24 +46,6 @@ install_machine() {
 	share_ssh_key "$1"
 	install_tool "$1"
 	install_server "$1"
-}
-
-create_cluster() {
-	local node
-	on node1 "systemctl start $unit"
-	administer node1 "create user $replicator replication password 'Rep1ica';
-		set password_encryption = md5;
-		create user shop password 'Cl1ent' in role pg_monitor;
-		create database shop owner shop;"
-	create_archive
-	for node in "${writable[@]:1}"; do create_replica "$node"; done
-	administer node1 'set role shop; create table keys (key text primary key)' shop
-}
-
-create_data() {
-	ask node1 "create table orders ${orders_options-} as select generate_series(1, 1000) as id; ${more_data-}"
-	within 30 cluster_works
-	take_backup
 }
 
 create_site() {
@@ -77,6 +67,7 @@ age_installation() {
 	run_hook after_backup
 	primary=$(find_primary)
 	await_writes 2
+	record_state
 }
 
 # Sets `target` to the present time in another zone, and `target_time`.

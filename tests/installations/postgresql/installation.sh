@@ -9,6 +9,7 @@ trial_count=24
 must_end=yes
 has_fences=yes
 write_pause=0.5 patience=45
+nightly=('run postgresql/test-restore --yes')
 machine_count=3 writable=(node1 node2 node3)
 helper=node4           # a trait that needs another machine raises machine_count
 leaves=(node2 node3)   # the replicas from which no member copies
@@ -37,7 +38,7 @@ echo "# seed $seed: QUORATE_POSTGRESQL=$version" >&3
 
 unit=postgresql@$version-main data=/var/lib/postgresql/$version/main config=/etc/postgresql/$version/main port=5432
 replicator=replicator password_option=password=Rep1ica init_options=''
-server_settings=("listen_addresses = '*'" 'wal_keep_size = 32MB')
+server_settings=("listen_addresses = '*'" 'wal_keep_size = 32MB' 'temp_buffers = 9MB')
 # Debian's programs look for the socket in the first folder, and those of conda-forge in the second.
 ((version >= 15)) || server_settings+=("unix_socket_directories = '/var/run/postgresql, /tmp'")
 
@@ -139,9 +140,10 @@ create_cluster() {
 		create database shop owner shop $strategy;"
 	# The checkpoint of one copy could remove WAL that the other one needs.
 	administer node1 "select from pg_create_physical_replication_slot('copies', true)"
+	! declare -F create_archive >/dev/null || create_archive
 	if ((${#leaves[@]} == 2)); then
 		on_each create_replica node2 node3
-	else
+	elif ((${#leaves[@]} == 1)); then
 		create_replica node2
 		create_replica node3
 	fi
@@ -149,7 +151,7 @@ create_cluster() {
 }
 
 create_data() {
-	ask node1 "create table orders ${orders_options-} as select generate_series(1, 1000) as id"
+	ask node1 "create table orders ${orders_options-} as select generate_series(1, 1000) as id; ${more_data-}"
 	within 30 cluster_works
 	administer node1 "select from pg_drop_replication_slot('copies')"
 	[[ ${server_settings[*]} != *'archive_mode = on'* ]] || take_backup

@@ -4,6 +4,7 @@
 has_fences=yes
 machine_count=3 writable=(node1 node2 node3)
 write_pause=0.2
+nightly=('run redis/backup --yes --input folder=nightly-backups')
 product=redis unit=redis-server config=/etc/redis/redis.conf data=/var/lib/redis port=6379
 role_file='' with='' password='' has_log=yes client_options=()
 # Short timeouts keep a trial cheap. With `always`, a power cut keeps each acknowledged write on the disk.
@@ -50,6 +51,7 @@ install_machine() {
 install_server() {
 	add_lines "$1" "$config" "port $port" "bind 127.0.0.1 $(address "$1")" "${options[@]}"
 	[[ $1 = node1 ]] || add_lines "$1" "${role_file:-$config}" "replicaof $(name_of node1) $port"
+	echo 'user seed_reports on >secret ~seed:* +get' | on "$1" "cat >>\$(ls /etc/users.acl 2>/dev/null || echo $config)"
 	run_hook adjust "$1"
 	on "$1" "systemctl daemon-reload && systemctl enable --quiet --now $unit"
 }

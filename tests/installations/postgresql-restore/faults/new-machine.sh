@@ -1,8 +1,7 @@
 # shellcheck shell=bash disable=SC2154,SC2034
 # The only server is lost. Its replacement has the packages, the backup tool and an empty database, as RESTORE.md describes.
 follows_screens=yes
-without_group=members
-machine_count=2 writable=(node1) helper=node2
+is_single=yes
 
 install_packages() {
 	harden_machine node1
@@ -20,10 +19,8 @@ install_packages() {
 # Debian's settings are in no backup. The run must say so, and the operator then takes them from the site's own files.
 configure_again() {
 	verdict 'the run names the missing settings' has_text "archive_mode = on.*$config/pg_hba.conf" "$screen"
-	[[ $tool = plain ]] || server_settings=("listen_addresses = '*'" "$(grep -oE "archive_command = '.*'" "$screen" | tail -n 1)" \
-		'archive_mode = on')
-	add_lines node1 postgresql.conf "${server_settings[@]}"
-	add_lines node1 pg_hba.conf "host shop shop $(address node0)/24 md5"
+	on node1 "tar -C $config -x" <"$work/settings.tar"
+	[[ $tool = plain ]] || add_lines node1 postgresql.conf "$(grep -oE "archive_command = '.*'" "$screen" | tail -n 1)"
 	restart_server node1
 }
 
@@ -31,6 +28,7 @@ cause_fault() {
 	age_installation
 	loss_from=$(now) loss_named='any commits that the archive lacks'
 	within 60 archive_works list_archive
+	[[ $config = "$data" ]] || on node1 "tar -C $config -c ." >"$work/settings.tar"
 	"$lab" kill node1
 	"$lab" wipe node1
 	"$lab" start node1

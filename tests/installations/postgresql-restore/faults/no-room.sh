@@ -1,7 +1,8 @@
 # shellcheck shell=bash disable=SC2154,SC2034
 # The primary's files are damaged, and its disk has no room for a side copy. Its pg_wal stays, so no commit may be lost.
 follows_screens=yes
-more_data="create table padding as select repeat('x', 1000) from generate_series(1, 40000)"
+# With checksums, a vacuum would write as much WAL again.
+more_data="create table padding with (autovacuum_enabled = false) as select repeat('x', 1000) from generate_series(1, 40000)"
 prepare_fault() {
 	is_member "$1" || return 0
 	add_volume "$1" "${data%/*}" 400
@@ -18,4 +19,5 @@ cause_fault() {
 	repair_by_restore
 	on "$primary" rm "${data%/*}/other-files" # the judge's restore test needs room for a side copy
 	verdict 'the plan names the deletion' has_text 'only copy of the old tables' "$records/repair-offer.out"
+	verdict 'no path counts as a secret' has_text "old settings stay in $data" "$records"/repair*.out
 }

@@ -2,6 +2,7 @@
 # The archiver fails, because it may not write to its folder.
 # Source: https://www.postgresql.org/docs/15/continuous-archiving.html#BACKUP-ARCHIVING-WAL
 kind=faulty
+needs=own-archive
 group=helper
 named='archiver.*node1|node1.*archiv'
 settings() {

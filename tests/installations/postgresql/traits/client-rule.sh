@@ -2,6 +2,7 @@
 # Only the primary has got the application's rule.
 # Source: https://www.postgresql.org/docs/15/auth-pg-hba-conf.html
 kind=faulty
+needs=replicas
 named='node[23].* refuse clients.* shop shop '
 spoil() {
 	local node

@@ -2,6 +2,7 @@
 # The replicas still listen only on localhost, which is the package's default.
 # Source: https://www.postgresql.org/docs/15/runtime-config-connection.html#GUC-LISTEN-ADDRESSES
 kind=faulty
+needs=replicas
 group='access restart'
 named='node3.*listen_addresses'
 is_streaming() { expect streaming administer "$1" 'select status from pg_stat_wal_receiver'; }

@@ -2,6 +2,7 @@
 # The replay of node3 was paused for a dump, and not resumed.
 # Source: https://www.postgresql.org/docs/15/functions-admin.html#FUNCTIONS-RECOVERY-CONTROL
 kind=faulty
+needs=replicas
 group=restart
 named='paused its replay.*node3'
 spoil() { administer node3 'select from pg_wal_replay_pause()'; }

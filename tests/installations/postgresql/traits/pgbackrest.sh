@@ -2,6 +2,7 @@
 # pgBackRest archives the WAL on a repository host. Debian's pgBackRest does not know the servers of newer releases.
 # Source: https://pgbackrest.org/user-guide.html#repo-host
 kind=supported
+needs=own-archive
 group=helper
 needs_version=own
 settings() {

@@ -2,6 +2,7 @@
 # Only the replicas have a ~/.pgpass, and its line names the present source.
 # Source: https://www.postgresql.org/docs/15/libpq-pgpass.html
 kind=faulty
+needs=replicas
 group='login access'
 named='password.*\.pgpass|\.pgpass.*password'
 settings() { password_option=''; }

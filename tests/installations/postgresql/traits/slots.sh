@@ -2,6 +2,7 @@
 # Each replica has a slot. A slot that stays behind without a user would fill a disk.
 # Source: https://www.postgresql.org/docs/15/warm-standby.html#STREAMING-REPLICATION-SLOTS
 kind=supported
+needs=replicas
 settings() {
 	local node
 	for node in node2 node3; do copy_options[$node]+=" --create-slot --slot=slot_$node"; done

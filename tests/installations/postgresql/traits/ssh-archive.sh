@@ -2,6 +2,7 @@
 # The primary copies its WAL to another machine, and the replicas can read it there.
 # Source: https://www.postgresql.org/docs/15/continuous-archiving.html#BACKUP-ARCHIVING-WAL
 kind=supported
+needs=own-archive
 group=helper
 settings() {
 	local login

@@ -2,6 +2,7 @@
 # The replicas lack the rule for replication. On Debian, pg_basebackup does not copy pg_hba.conf.
 # Source: https://www.postgresql.org/docs/15/warm-standby.html#STREAMING-REPLICATION-AUTHENTICATION
 kind=faulty
+needs=replicas
 group=access
 named='node3.*pg_hba\.conf'
 spoil() {

@@ -2,6 +2,7 @@
 # The primary was started with pg_ctl, so systemd believes that it is stopped.
 # Source: https://www.postgresql.org/docs/15/server-start.html
 kind=faulty
+needs=replicas
 named='node1[^.]*(systemd|by hand)|(systemd|by hand)[^.]*node1'
 spoil() {
 	on node1 "systemctl stop $unit"

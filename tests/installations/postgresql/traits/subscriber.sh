@@ -3,6 +3,7 @@
 # maintenance must keep the slot, so a switchover must be refused.
 # Source: https://www.postgresql.org/docs/15/logical-replication-quick-setup.html
 kind=faulty
+needs=own-archive
 named='logical slot reports'
 remedy() { accepted+=(--accept-risk subscribers); }
 group=helper

@@ -2,6 +2,7 @@
 # Each commit waits for one replica. So even a lost machine excuses no lost commit.
 # Source: https://www.postgresql.org/docs/15/warm-standby.html#SYNCHRONOUS-REPLICATION-MULTIPLE-STANDBYS
 kind=supported
+needs=replicas
 group=topology
 settings() { is_synchronous=yes loss_named=''; }
 require_standby() {

@@ -1,8 +1,6 @@
 # shellcheck shell=bash disable=SC2154,SC2034
 # A failover has begun a new timeline since the backup.
 # Source: https://www.postgresql.org/docs/15/continuous-archiving.html#BACKUP-TIMELINES
-kind=supported
-group=members
 after_backup() {
 	crash_server node1
 	run_quorate failover repair --approve postgresql/failover --yes

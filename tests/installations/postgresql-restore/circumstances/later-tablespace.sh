@@ -1,7 +1,6 @@
 # shellcheck shell=bash disable=SC2154,SC2034
 # One tablespace is newer than the backup, so its replay uses production's path. Another one is newer than the target.
 # Source: https://www.postgresql.org/docs/15/continuous-archiving.html#CONTINUOUS-ARCHIVING-CAVEATS
-kind=supported
 prepare() { on "$1" 'install -d /nvme && install -d -o postgres -g postgres -m 700 /nvme/new /nvme/late'; }
 add_tablespace() {
 	administer "$(find_primary)" "create tablespace $1 owner shop location '/nvme/$1'"

@@ -1,1 +1,0 @@
-../../postgresql/traits/tablespace.sh

@@ -1,1 +1,0 @@
-../../postgresql/traits/wal-disk.sh
