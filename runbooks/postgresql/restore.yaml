@@ -81,7 +81,8 @@ vars:
       timeline = inputs.timeline }) }}
   room: >-
     ${{ postgresql.judge_room(vars.beside,
-      vars.beside.is_tight and state.pg_restore_room[inputs.node]) }}
+      vars.beside.exceeds_room and state.pg_restore_room[inputs.node] or
+      seen(seen(state, "pg_restore_room") or {}, inputs.node or "")) }}
   is_working: ${{ postgresql.has_working_data(cluster, vars.beside) }}
   objects: >-
     ${{ postgresql.known_objects(cluster, inputs.node, seen(state, "pg_restore_objects")) }}

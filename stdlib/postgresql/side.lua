@@ -200,7 +200,7 @@ local function fill_plan(plan, cluster, settings, site, answer, options)
     table.insert(plan.notes, "The newer backup " .. newest.label .. " has damaged pages, as pgBackRest reports.")
   end
 
-  plan.repository_hosts = unique(map(filter(found.places, "host"), "host"))
+  plan.repository_hosts = unique(map(filter(found.places or list{}, "host"), "host"))
   plan.stanza = found.stanza
   plan.silence = backup_list.describe_silence(found)
   plan.archive_command = found.stanza and other_way.call_pgbackrest(found.stanza, found.config) .. " archive-push %p"
@@ -211,6 +211,7 @@ local function fill_plan(plan, cluster, settings, site, answer, options)
   plan.if_damaged = advise_other_backup(usable, plan.backup, target, found.tool)
   plan.env = build_env(cluster, settings, site, found, plan, choice, options)
   plan.size, plan.age = text.bytes(plan.backup.bytes), text.span(found.now - plan.backup.started)
+  plan.exceeds_room = (found.room or 0) < plan.backup.bytes
   plan.is_tight = (found.room or 0) < plan.backup.bytes + measure_least_wal(found, plan)
   if options.beside and (settings.restore_on or settings.restore_folder) then
     table.insert(plan.notes, "It ignores restore_on and restore_folder, because only a copy beside the data can replace it.")
@@ -249,7 +250,8 @@ m.judge_room = func {
   description = "The reading is that of scripts/side/measure.sh. Only a plan with `is_tight` needs it. A restore in place " ..
     "first deletes the member's tables.",
   call = function(plan, answer)
-    if not plan.is_tight then return {} end
+    local is_measured = answer and seen(answer, "ok")
+    if not plan.is_tight or not (plan.exceeds_room or is_measured) then return {} end -- the copy watches its own room, too
     if not answer.ok then return { lack = "quorate cannot measure the room for a side copy: " .. describe_error(answer) } end
     local disks, verdict = sum_by_disk(answer.stdout), {}
     for _, id in ipairs(sorted(keys(disks))) do
