@@ -3,6 +3,8 @@
 local readings, text = library "postgresql/readings", library "common/text"
 local m = {}
 
+local function read_damage(cluster, name) return (readings.known_facts(cluster, name, "server_log") or {}).damage end
+
 local function describe_object(damage)
   if not damage.table then return damage.file and "the file " .. damage.file or "a file" end
   return (damage.table_kind == "i" and "the index " or "the table ") .. damage.table .. " of the database " .. damage.database
@@ -13,23 +15,28 @@ local function advise(cluster, name, damage)
   local first = "Read the kernel's log (dmesg -T) for errors of the disk, and check its mount and the file's owner. " ..
     (damage.kind == "page" and "" or "Go on only if the file is gone or damaged. ")
   if cluster.members[name].role ~= "leading" then
-    return first .. "Then copy the data again:", suggest({ runbook = "postgresql/rejoin", cluster = cluster.name,
-                                                           inputs = { node = name, copy = true } })
+    if cluster.leader and read_damage(cluster, cluster.leader) then
+      return first .. "Do not copy the primary yet. It is damaged, too, and " .. name .. " can have the only good rows."
+    end
+    return first .. "A copy would also get the damage of the primary, so run pg_amcheck --all there. Then copy the data again:",
+      suggest({ runbook = "postgresql/rejoin", cluster = cluster.name, inputs = { node = name, copy = true } })
   end
   if damage.table_kind == "i" then
     return first .. "pg_amcheck --all finds further damage. To build the index again, run this in its database:",
       "reindex index " .. damage.table .. ";"
   end
   return first .. "pg_amcheck --all finds further damage. " .. (cluster.following[1] and "A replica has its own files, so " ..
-    "test the query there, and run postgresql/switchover. Otherwise take" or "Take") .. " the table from a side copy of " ..
-    "postgresql/restore." .. (damage.kind ~= "page" and "" or " Without a backup, copy the data folder first: " ..
-    "zero_damaged_pages = on gives up the rows of each damaged page.")
+    "test the query there, and run postgresql/switchover. " .. name .. " keeps its damage, so then run postgresql/rejoin " ..
+    "with --input node=" .. name .. " --input copy=true. Without a good replica, take" or "Take") ..
+    " the table from a side copy of postgresql/restore." ..
+    (damage.kind ~= "page" and "" or " Without a backup, copy the data folder first: " ..
+     "zero_damaged_pages = on gives up the rows of each damaged page.")
 end
 
 m.find_damage = func {
   summary = "find_damage(cluster, member) → { cause, remedy } while the log keeps showing damaged or missing files, or nil",
   call = function(cluster, name)
-    local damage = (readings.known_facts(cluster, name, "server_log") or {}).damage
+    local damage = read_damage(cluster, name)
     if not damage then return nil end
     local how_often = " (" .. damage.count .. " errors, the last " .. text.span(damage.age) .. " ago)"
     if damage.kind == "shared" then -- https://www.postgresql.org/docs/15/kernel-resources.html#SYSTEMD-REMOVEIPC

@@ -249,13 +249,13 @@ local function conclude_stopped(value, facts)
   facts.reason, facts.version = explain_stop(value), name_version(value.program_version)
   facts.evidence = list{ describe_ending(value.ending) }
   facts.evidence[#facts.evidence + 1] = describe_files(value) or "no data files"
+  facts.stored = value.appendonly ~= "yes" and value.snapshot_place or nil
   if value.starts_as ~= "primary" then
     facts.logged_ago = nil -- only a primary can have stored later writes
     return
   end
   facts.saved_ago = sorted(concat(list{ value.snapshot_ago }, list{ value.logged_ago }))[1]
   facts.starts_stale = not has_last_writes(value) or nil
-  facts.stored = value.appendonly ~= "yes" and value.snapshot_place or nil
   facts.compares_data = facts.starts_stale and may_have_last_snapshot(value) or nil
   if facts.starts_stale and not facts.compares_data and not facts.stored then return end
   facts.started_by, facts.last_stop = "redis/start", classify_stop(value)

@@ -4,7 +4,7 @@ local members, start, text = library "clusters/members", library "clusters/start
 local m = {}
 
 m.has_all_writes = func {
-  summary = "has_all_writes(cluster, member) → whether it will load a snapshot with the offset of each running replica",
+  summary = "has_all_writes(cluster, member) → whether it will load a snapshot with the offset of each replica",
   call = function(cluster, name) return name ~= nil and start.has_all_writes(cluster, cluster.members[name]) end,
 }
 

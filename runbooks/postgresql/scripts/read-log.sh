@@ -18,7 +18,9 @@ add_damage() {
   [ "${4-}" ] || return 0
   add_text file "$4"
   place=$(echo "$4" | sed -nE 's,^base/([0-9]+/[0-9]+).*,0/\1,p; s,^pg_tblspc/([0-9]+)/[^/]*/([0-9]+/[0-9]+).*,\1/\2,p')
-  [ "$place" ] && name_place "$place" 2>/dev/null && [ "$table" ] || return 0
+  [ "$place" ] && name_place "$place" 2>/dev/null || return 0
+  [ -z "$is_unused" ] || facts='' # REINDEX or DROP has ended this damage
+  [ "$table" ] || return 0
   add_text database "$database"
   add_text table "$table"
   add_text table_kind "$table_kind"

@@ -89,6 +89,8 @@ if $is_running || { may_answer && { "$bin/pg_isready" -q; [ $? != 2 ]; }; }; the
   case $said in
   *password* | *authentication* | *pg_hba.conf*)
     refuse "$said" "Let the user postgres log in. Put this line first into pg_hba.conf, and reload: local all postgres peer." ;;
+  *'shared memory segment'*) # https://www.postgresql.org/docs/15/kernel-resources.html#SYSTEMD-REMOVEIPC
+    refuse "$said" "Set RemoveIPC=no in /etc/systemd/logind.conf. Then stop $unit, and run repair, which starts it." ;;
   *'too many clients'*) refuse "$said" "Stop the client that holds the connections. To find it: ps -fu postgres" ;;
   *) refuse "${said:-The server does not answer the query}" "Wait, and read the server's log. If it hangs, stop $unit." ;;
   esac

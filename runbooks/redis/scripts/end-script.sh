@@ -1,5 +1,6 @@
 #!/bin/sh
-# Ends a script or a function that blocks Redis. Redis refuses this if it has written. Prints as JSON whether Redis works again.
+# Ends a script or a function that blocks Redis. Prints as JSON whether Redis works again. Only the answer UNKILLABLE proves that
+# the script has written (https://redis.io/docs/latest/commands/script-kill/), so any other obstacle fails the step.
 set -e
 . ./lib/server.sh # include
 find_server
@@ -7,8 +8,13 @@ find_server
 is_busy() { case $(limit=3; ask ping) in BUSY*) ;; *) return 1 ;; esac; }
 
 if is_busy; then
-  for kind in script function; do ask $kind kill >/dev/null || true; done
+  answers=$(for kind in script function; do ask $kind kill || true; done | grep -v '^BUSY' | paste -sd ' ')
   for _ in 1 2 3 4 5; do is_busy || break; sleep 0.2; done
+  case $answers in
+  *UNKILLABLE*) ;;
+  OK*) ! is_busy || fail "The script has ended, but a client has sent another one. Stop this client, and try again." ;;
+  *) ! is_busy || fail "Redis has not ended the script: $answers. Send SCRIPT KILL as a user who may do this." ;;
+  esac
 fi
 has_ended=false
 ! read_info || has_ended=true

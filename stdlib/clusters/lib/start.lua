@@ -43,11 +43,16 @@ local function list_witnesses(c)
   return filter(c.alone, function(other) return not members.is_empty(c, c.members[other]) end)
 end
 
--- Whether the data that the stopped member will load, `stored`, contains that of each running member.
+-- Whether the data that the stopped member will load, `stored`, contains that of each other member, running or stopped.
 function lib.has_all_writes(c, m)
   local stored, witnesses = members.facts(m).stored, list_witnesses(c)
-  return type(stored) == "table" and witnesses[1] ~= nil and all(witnesses, function(other)
-    return members.is_exact(c.members[other]) and members.contains(c, stored, c.members[other])
+  if type(stored) ~= "table" or not witnesses[1] then return false end
+  return all(witnesses, function(name)
+    return members.is_exact(c.members[name]) and members.contains(c, stored, c.members[name])
+  end) and all(c.down, function(name)
+    local other = c.members[name]
+    local theirs = members.facts(other).stored
+    return other == m or not has_data_that_counts(c, other) or type(theirs) == "table" and members.contains(c, stored, theirs)
   end)
 end
 

@@ -88,7 +88,23 @@ shows() { type_in 'quorate diagnose' && names "$screen" "$@"; }
 	shows 'the index notes_id of the database postgres' 'reindex index notes_id;'
 	exits "$screen" 1
 	sql node1 'reindex index notes_id'
-	until_ 120 is_healthy
+	is_healthy
+}
+
+@test "no advice copies a damaged primary, and a switchover is not its whole repair" {
+	sql node1 'create table notes as select generate_series(1, 9999) as id; checkpoint'
+	until_ 30 sql node2 'select count(*) from notes'
+	file=$(sql node1 "select pg_relation_filepath('notes')")
+	for node in node2 node1; do
+		on "$node" "systemctl stop $unit; yes | dd of=$data/$file bs=8192 seek=1 count=1 iflag=fullblock conv=notrunc
+			systemctl start $unit"
+		until_ 30 led_by node1
+		for _ in 1 2; do run ! sql "$node" 'select count(*) from notes'; done
+	done
+	for _ in 1 2; do run ! sql node2 'select count(*) from notes'; done
+	type_in 'quorate diagnose -v'
+	names "$screen" 'Do not copy the primary' 'node=node1 --input copy=true'
+	names_not "$screen" 'copy the data again'
 }
 
 @test "the log keeps the name of a setting, and a host name at a loopback address is no fault" {

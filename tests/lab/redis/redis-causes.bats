@@ -78,6 +78,7 @@ hold() {
 	shows 0 protected-mode
 	redis-cli -h "$(address_of node1)" ping 2>&1 | grep DENIED
 	shows 1 protected-mode requirepass 'bind 127.0.0.1'
+	shows 1 protected-mode # the commands of quorate are no client
 	hold 1
 	sleep 4
 	shows 0 protected-mode
@@ -124,6 +125,10 @@ hold() {
 	on node1 "systemd-run -q redis-cli eval 'while true do end' 0"
 	until_ 20 eval 'cli ping 2>&1 | grep BUSY'
 	shows 1 BUSY redis/kill
+	on node1 "systemd-run -q -u again sh -c 'while :; do redis-cli eval \"while true do end\" 0; done'"
+	type_in 'quorate run redis/kill --yes'
+	exits "$screen" 1
+	on node1 'systemctl stop again'
 	type_in 'quorate repair --approve redis/kill'
 	exits "$screen" 0
 	same 100 cli dbsize

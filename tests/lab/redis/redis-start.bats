@@ -74,6 +74,21 @@ use_snapshots() {
 	same 300 cli node2 dbsize
 }
 
+@test "a snapshot proves nothing while a stopped replica has newer data" {
+	for node in node1 node3; do cli "$node" config set appendonly no && cli "$node" config rewrite; done
+	"$lab" sever node1 node2
+	until_ 20 same 'primary alone replica' roles
+	cli node1 save
+	put node1 second
+	until_ 10 same 200 cli node3 dbsize
+	crash node1
+	on node3 "systemctl stop $unit"
+	heal
+	type_in 'quorate repair --yes'
+	same 'down alone down' roles
+	names "$screen" 'Start node3'
+}
+
 @test "append-only files that lack only a renewal do not equal the snapshot" {
 	cli node1 set session cart ex 5000
 	on node1 'cp -a /var/lib/redis/appendonlydir /srv'

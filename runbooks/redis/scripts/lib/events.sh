@@ -133,7 +133,7 @@ has_unused_keys() {
 
 # A client can connect for each request, so its commands count too. The other readings of quorate connect only for a moment.
 has_local_client() {
-  own_commands='info|client|config|acl|auth|ping|set|slowlog|bgsave|command'
+  own_commands='info|client|config|acl|auth|ping|set|slowlog|bgsave|command|failover|role|replicaof|slaveof|save|script|function'
   ask info commandstats | grep '^cmdstat_' | grep -vE "^cmdstat_($own_commands)[|:]" >/dev/null ||
     ask client list | grep -E ' age=([3-9]|[0-9]{2,}) ' >/dev/null
 }

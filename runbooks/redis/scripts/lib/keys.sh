@@ -31,7 +31,8 @@ local function describe_fields(key)
   return table.concat(parts)
 end
 
-local is_core = { string = true, list = true, set = true, zset = true, hash = true, stream = true, none = true }
+local is_core = { string = true, list = true, set = true, zset = true, hash = true, stream = true, none = true,
+                  vectorset = true } -- it has a digest, and its DUMP has a random graph (seen on Redis 8.8)
 local has_times = type(redis.pcall("pexpiretime", "")) == "number" -- since Redis 7
 
 local function read_expiry(key)

@@ -77,7 +77,8 @@ remove_side() ( [ ! -d "$1" ] || { lock_side "$1"; remove_own_snapshot "$1"; rm 
 create_side() {
   for old_side in "$(side_prefix)"*; do remove_side "$old_side"; done
   find_owner
-  install -d -m 700 -o "$owner" -g "$group" "$SIDE"
+  mkdir -m 700 "$SIDE" # unlike install, it names a full disk
+  chown "$owner:$group" "$SIDE"
 }
 
 # The side server gets only the settings that decide how the data is loaded and stored. So it has no login, no renamed
