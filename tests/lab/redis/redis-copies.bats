@@ -104,8 +104,8 @@ approval() { said "$screen" | grep -oE "redis/$1@[0-9a-f]{8}" | tail -n 1; }
 
 @test "a replica with keys wins against an empty primary that it cannot reach" {
 	kept=$(contents node1)
+	"$lab" sever node1 node3 # a ping can come between the two cuts, and the larger offset wins
 	"$lab" sever node1 node2
-	"$lab" sever node1 node3
 	until_ 20 same 'primary alone alone' roles
 	cli node1 flushall
 	repairs 5 --yes

@@ -28,8 +28,8 @@ follow_next() {
 }
 
 cut_replicas() {
+	"$lab" sever node1 node3 # a ping can come between the two cuts, so node2 has the larger offset
 	"$lab" sever node1 node2
-	"$lab" sever node1 node3
 	until_ 20 same 'primary alone alone' roles
 }
 heal() { "$lab" heal node1 node2 node3; }
