@@ -5,6 +5,7 @@
 #include "runbook/site/system.h"
 #include "session/checks/syntax.h"
 #include "session/own_runbooks.h"
+#include "tester/test.h"
 #include "ui/check_print.h"
 #include "ui/terminal/out.h"
 #include "value/file.h"
@@ -41,6 +42,11 @@ static size_t check_drill(struct app *c, const char *path) {
     struct drill_file file;
     const struct runbook *rb;
     return drill_load(c, path, true, &file, &rb) ? file.ncases : 0;
+}
+
+/* The same for a test file. */
+static size_t check_tests(struct tester *t, const char *path) {
+    return test_add_file(t, path) ? val_len(t->files[t->nfiles - 1].cases) : 0;
 }
 
 /* Returns the system if the name or the path stands for its system.yaml, otherwise NULL. */
@@ -81,11 +87,12 @@ static void add_unused_systems(struct app *c, struct files *files, struct val *w
     }
 }
 
-static void add_drills(struct app *c, struct files *files, struct val *words) {
+static void add_drills_and_tests(struct app *c, struct files *files, struct val *words) {
     const char *const *names;
-    for (size_t i = 0, n = files_list(files, "runbooks/", ".drill.yaml", &names); i < n; i++)
-        if (files_on_disk(files, names[i]))
-            val_list_add(c->arena, words, val_str(c->arena, files_on_disk(files, names[i])));
+    for (const char *const *ending = (const char *const[]){".drill.yaml", ".test.yaml", NULL}; *ending; ending++)
+        for (size_t i = 0, n = files_list(files, "runbooks/", *ending, &names); i < n; i++)
+            if (files_on_disk(files, names[i]))
+                val_list_add(c->arena, words, val_str(c->arena, files_on_disk(files, names[i])));
 }
 
 static void add_folder(struct app *c, const char *folder, struct val *words) {
@@ -96,7 +103,7 @@ static void add_folder(struct app *c, const char *folder, struct val *words) {
                   "leave out the folder, to check all runbooks of this commit");
     } else if (files_add_dir(files, folder, "runbooks/", mark_none(), c->err)) {
         own_runbooks_in(c, files, false, true, words);
-        add_drills(c, files, words);
+        add_drills_and_tests(c, files, words);
         add_unused_systems(c, files, words);
         if (val_len(words) == before)
             err_add(c->err, mark_none(), "no-runbook", "the folder '%s' has no runbooks", folder);
@@ -117,10 +124,11 @@ static const struct val *choose_files(struct app *c, bool has_library) {
     if (c->argc || !has_library)
         return words;
     words = own_runbooks(c, true);
-    add_drills(c, c->files, words);
+    add_drills_and_tests(c, c->files, words);
     add_unused_systems(c, c->files, words);
     const struct val *drills = c->commit ? NULL : files_beside_site(c, ".drill");
     val_list_add_all(c->arena, words, drills);
+    val_list_add_all(c->arena, words, c->commit ? NULL : files_beside_site(c, ".test"));
     own_name_unlisted_folder(c);
     if (!val_len(words) && !c->site_text)
         diag_hint(c->err, err_add(c->err, mark_none(), "usage", "quorate needs a site file or the name of a runbook"),
@@ -150,7 +158,12 @@ int cmd_check(struct app *c) {
                                  .is_valid = !c->err->nerrors};
         found_since(c, NULL, next++);
     }
+    struct tester tester = tester_new(c);
+    bool has_failed = false;
     for (size_t i = 0; i < n; i++) {
+        if (has_failed && test_is_file(val_cstr(val_at(words, i))))
+            continue; /* a test would repeat the errors of its runbook */
+        const size_t errors = c->err->nerrors;
         const struct diag *before = language ? c->err->last : NULL;
         *next = (struct checked){.name = val_cstr(val_at(words, i))};
         const struct system *system = language ? find_system(c, next->name) : NULL;
@@ -159,8 +172,11 @@ int cmd_check(struct app *c) {
             next->is_valid = check_system(c, system);
         else if (language && drill_stem_len(next->name))
             next->ncases = check_drill(c, next->name);
+        else if (language && test_is_file(next->name))
+            next->ncases = check_tests(&tester, next->name);
         else if (language)
             runbooks[i] = next->rb = check_runbook(c, next->name);
+        has_failed |= !test_is_file(next->name) && c->err->nerrors > errors;
         found_since(c, before, next++);
     }
     if (language)

@@ -111,7 +111,7 @@ static void end_at_once(int signo) {
 }
 
 int cmd_test(struct app *c) {
-    struct tester t = {.c = c};
+    struct tester t = tester_new(c);
     struct test_report r = {.verbose = c->opt.verbose};
     const struct test_format *format = test_formats;
     while (c->opt.output && strcmp(format->name, c->opt.output) != 0)
@@ -121,10 +121,6 @@ int cmd_test(struct app *c) {
         return EXIT_USAGE;
     if (!app_language(c))
         return app_report(c);
-    t.runbooks = map_new(c->arena);
-    t.coverages = map_new(c->arena);
-    t.worlds = map_new(c->arena);
-    t.explored = map_new(c->arena);
     if (!test_find(&t))
         return app_report(c);
     signal(SIGINT, end_at_once);

@@ -72,6 +72,10 @@ struct trial {
 
 /* ---- test_find.c ---- */
 
+struct tester tester_new(struct app *c);
+bool test_is_file(const char *name);
+/* Reads a test file and checks it, without running a case. */
+bool test_add_file(struct tester *t, const char *path);
 /* Finds the test files for the arguments of the command line. */
 bool test_find(struct tester *t);
 

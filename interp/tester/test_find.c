@@ -12,7 +12,7 @@
 static const char suffix[] = ".test.yaml";
 static const size_t max_test = 16 << 20; /* maximum size of a test file, in bytes */
 
-static bool is_test(const char *name) {
+bool test_is_file(const char *name) {
     const size_t len = path_stem_len(name);
     return len && (!strcmp(name + len, suffix) || !strcmp(name + len, ".test.yml"));
 }
@@ -31,7 +31,7 @@ static struct test_file *file_add(struct tester *t) {
     return &t->files[t->nfiles];
 }
 
-static bool add_disk(struct tester *t, const char *path) {
+bool test_add_file(struct tester *t, const char *path) {
     struct arena *a = t->c->arena;
     const struct source *src;
     struct test_file *f = file_add(t);
@@ -63,14 +63,14 @@ static bool add_folder(struct tester *t, const char *dir, struct mark at, size_t
     const size_t n = files_list(files, "", suffix, &names);
     bool ok = true;
     for (size_t i = 0; i < n; i++)
-        ok &= add_disk(t, files_on_disk(files, names[i]));
+        ok &= test_add_file(t, files_on_disk(files, names[i]));
     *ret_found += n;
     return ok;
 }
 
 static bool add_from_library(struct tester *t, const char *name) {
     const char *path = files_on_disk(t->c->files, name);
-    return path ? add_disk(t, path) : add_embedded(t, t->c->files, name);
+    return path ? test_add_file(t, path) : add_embedded(t, t->c->files, name);
 }
 
 /* Adds the tests of a system. Returns false after an error. */
@@ -107,11 +107,11 @@ static bool add_word(struct tester *t, const char *word) {
             err_add(c->err, mark_none(), "no-tests", "there are no *%s files in %s", suffix, word);
         return found > 0;
     }
-    if (is_test(word))
-        return add_disk(t, word);
+    if (test_is_file(word))
+        return test_add_file(t, word);
     const char *beside = tests_beside(c->arena, word);
     if (beside && !stat(beside, &st))
-        return add_disk(t, beside);
+        return test_add_file(t, beside);
     if (files_has(c->files, named))
         return add_from_library(t, named);
     const struct system *system = system_named(&c->loader, strncmp(word, "runbooks/", 9) ? word : word + 9);
@@ -145,7 +145,7 @@ static bool add_default(struct tester *t) {
     bool ok = true;
     own_name_unlisted_folder(c);
     for (size_t i = 0; i < val_len(beside); i++)
-        ok &= add_disk(t, val_cstr(val_at(beside, i)));
+        ok &= test_add_file(t, val_cstr(val_at(beside, i)));
     for (size_t i = 0; c->site && c->site->library && c->site->library[i]; i++, folders++)
         ok &= add_folder(t, c->site->library[i], c->site->library_marks[i], &found);
     t->lacks_own_tests = c->site && !found && !c->opt.library.n;
@@ -163,6 +163,11 @@ static bool add_default(struct tester *t) {
         diag_note(c->err, d, "choose a folder, a file or a runbook: quorate test RUNBOOK");
     }
     return ok && found;
+}
+
+struct tester tester_new(struct app *c) {
+    return (struct tester){.c = c, .runbooks = map_new(c->arena), .coverages = map_new(c->arena), .worlds = map_new(c->arena),
+                           .explored = map_new(c->arena)};
 }
 
 bool test_find(struct tester *t) {

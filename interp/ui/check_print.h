@@ -7,7 +7,7 @@
 struct checked {
     const char *name;                /* the name or file on the command line */
     const struct runbook *rb;        /* NULL: the runbook is not valid */
-    size_t ncases;                   /* not 0: the file is a valid drill, and rb is NULL */
+    size_t ncases;                   /* not 0: the file is a valid drill or test, and rb is NULL */
     bool is_site, is_system;         /* the file is the site file or a system.yaml, and rb is NULL */
     bool is_valid;                   /* only for these two kinds */
     const struct diag *const *diags; /* the errors and warnings of this runbook */
