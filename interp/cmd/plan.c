@@ -1,4 +1,5 @@
 #include "cmd/cmd.h"
+#include "cmd/earlier_runs.h"
 #include "cmd/new/unlisted.h"
 #include "plan/problems.h"
 #include "session/advice/unfinished.h"
@@ -81,6 +82,7 @@ int cmd_plan(struct app *c) {
         return status;
     }
     p.plan = c->world ? step_files_preview(c, p.plan) : p.plan;
+    (void)earlier_runs_warn(c, &p);
     unlisted_print(c, p.state);
     print_plan(c, &p, next_command(c, p.plan, word));
     status = plan_refusal(c->arena, p.plan) ? EXIT_REFUSED : c->opt.detailed && p.plan->changes ? EXIT_CHANGES : EXIT_DONE;

@@ -1,4 +1,5 @@
 #include "cmd/cmd.h"
+#include "cmd/earlier_runs.h"
 #include "cmd/new/unlisted.h"
 #include "cmd/routine.h"
 #include "session/advice/unfinished.h"
@@ -101,7 +102,13 @@ static int plan_and_execute(struct app *c) {
         prepared_free(&p);
         return app_report(c);
     }
-    int status = saved_moved(c, &p);
+    const struct unfinished earlier = earlier_runs_warn(c, &p);
+    int status;
+    if (earlier_runs_offer(c, &p, &earlier, &status)) {
+        prepared_free(&p);
+        return status;
+    }
+    status = saved_moved(c, &p);
     if (!status)
         status = c->round ? c->round->agree(c, &p) : check_runnable(c, p.plan, word);
     if (status == EXIT_REFUSED || status == EXIT_APPROVAL)

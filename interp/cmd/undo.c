@@ -1,5 +1,6 @@
 #include "cmd/resume/resume.h"
 
+#include "run/resume/rest.h"
 #include "run/resume/undo_plan.h"
 #include "run/step_name.h"
 #include "session/locks/lock.h"
@@ -233,7 +234,7 @@ static int show_and_choose(struct app *c, struct store *s, struct taken *t, stru
     for (const struct half_step *h = r->halves; h && h < r->halves + r->nhalves; h++)
         if (h->is_late && !h->is_skipped)
             return refuse_late_undo(c, r, h);
-    resume_add_warnings(c, s, t, r->plan);
+    resume_add_warnings(c, s, t, r->plan, scope_of_rollback(c->arena, r->plan));
     if (c->opt.dry_run) {
         print_dry_run(c, r);
         return resume_confirm_rollback(c, t, r, asker);

@@ -195,13 +195,13 @@ static const struct lock_holder *find_holder(const struct places *p, const char 
     return h;
 }
 
-/* A run that has paused holds no lock, but diagnose still names it, and a repair can wait for it. */
+/* A run that has paused or failed holds no lock, but plans and diagnose still name it, and a repair can wait for it. */
 static bool release_stopped_run(struct app *c, const char *run) {
-    const struct unfinished u = unfinished_find(c);
-    if (!u.id || strcmp(u.id, run) != 0 || strcmp(u.state, "stopped") != 0)
+    const char *state = unfinished_state(c, run);
+    if (!state || !strcmp(state, "running"))
         return false;
-    out_printf(stderr, "quorate: no repair waits for the run %s any more. Its changes stay, and quorate has found no lock of it\n",
-               run);
+    out_printf(stderr, "quorate: no %s the run %s any more. Its changes stay, and quorate has found no lock of it\n",
+               strcmp(state, "stopped") ? "plan warns of" : "repair waits for", run);
     return true;
 }
 

@@ -76,6 +76,7 @@ static const struct field saved_in[] = {
     {"limit", F_LIST, false, "the nodes of --limit", NULL, NULL},
     {"scripts", F_MAP, false, "the files of the key `script`: RUNBOOK: FILE → SHA-256", NULL, NULL},
     {"files", F_MAP, false, "other files that steps copy or run, without a `digest`: path → SHA-256", NULL, NULL},
+    {"targets", F_MAP, false, "the variables that tell local programs where to act: name → digest", NULL, NULL},
     {"accepted", F_LIST, true, "rules that may be broken, because the operator accepted the risk", NULL, NULL},
     {"explore", F_MAP, true, "the options that limited the exploration", explore_in, NULL},
     {"lines", F_LIST, true, "the steps", line_in, NULL},
@@ -129,7 +130,8 @@ bool saved_parse(const struct val *doc, struct saved *ret, struct err *err) {
         err_add(err, mark_none(), "bad-plan", "this is not a saved plan: the key 'quorate-plan' is missing");
         return false;
     }
-    if (strcmp(format, "1.0") && strcmp(format, "1.1") && strcmp(format, "1.2") && strcmp(format, SAVED_FORMAT)) {
+    if (strcmp(format, "1.0") && strcmp(format, "1.1") && strcmp(format, "1.2") && strcmp(format, "1.3") &&
+        strcmp(format, SAVED_FORMAT)) {
         struct diag *d = err_add(err, mark_none(), "bad-plan",
                                  "the plan has the format '%s', but this version of quorate reads only 1.0 to " SAVED_FORMAT, format);
         diag_hint(err, d, "use the version of quorate that wrote the plan, or make a new plan");

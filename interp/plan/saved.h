@@ -7,7 +7,7 @@
 
 #include "plan/plan.h"
 
-#define SAVED_FORMAT "1.3"
+#define SAVED_FORMAT "1.4"
 
 struct saved {
     const struct val *doc;      /* the whole document */

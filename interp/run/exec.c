@@ -8,6 +8,7 @@
 #include "run/resume/internal.h"
 #include "run/temporary.h"
 #include "steps/guard.h"
+#include "steps/rules.h"
 
 #include <assert.h>
 #include <signal.h>
@@ -172,6 +173,8 @@ void end_item(struct live *l, enum outcome outcome, const struct val *outputs, c
     note_possible_change(l, outcome);
     l->outcome = OUT_NONE;
     record_event(x, EV_ENDED, it->path, it->attempt, d);
+    if (outcome == OUT_OK && step_is_sleep(st))
+        evidence_note_sleep(l);
 }
 
 /* ---- the turn ---- */

@@ -1,5 +1,6 @@
 #include "run/interrupt.h"
 
+#include "run/observe/change.h"
 #include "steps/guard.h"
 
 /* Must not read run->stopping, which is set only in the turn after the interrupt. */
@@ -25,6 +26,7 @@ void interrupt_record_unbegun(struct live *l) {
     record_event(x, EV_ACTED, l->item->path, l->item->attempt, d);
     field_str(x, d, "cause", "interrupted");
     val_map_set(x->scratch, d, "again", val_bool(x->scratch, true));
+    change_record_unsent(l);
     slot_free(l);
     record_event(x, EV_ENDED, l->item->path, l->item->attempt, d);
 }

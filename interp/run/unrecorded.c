@@ -1,6 +1,7 @@
 #include "run/engine_internal.h"
 
 #include "run/events/record.h"
+#include "run/observe/change.h"
 #include "store/spool.h"
 #include "value/suggest.h"
 
@@ -65,6 +66,7 @@ void never_begun(struct exec *x, const struct event *const *events, size_t n) {
         field_str(x, ended, "outcome", outcome_name(OUT_UNKNOWN));
         field_str(x, ended, "message", not_begun);
         val_map_set(x->scratch, ended, "again", val_bool(x->scratch, true));
+        change_record_unsent(live_of(x, run_item(x->run, it->path)));
         record_event(x, EV_ENDED, it->path, it->attempt, ended);
     }
 }

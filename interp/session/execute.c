@@ -4,6 +4,7 @@
 #include "session/advice/vet.h"
 #include "runbook/typed_paths.h"
 #include "session/checks/machines.h"
+#include "session/checks/targets.h"
 #include "session/drilled.h"
 #include "session/git/step_files.h"
 #include "session/health.h"
@@ -42,6 +43,7 @@ static const struct val *about(struct app *c, const struct execution *e, const s
     val_map_set(c->arena, m, "yes", val_bool(c->arena, c->opt.yes && !c->round));
     if (c->opt.because)
         val_map_set(c->arena, m, "because", val_str(c->arena, c->opt.because));
+    val_map_set_text(c->arena, m, "parallel", c->opt.parallel);
     if (rb->ninputs && !e->resume && val_get(c->given_names, rb->name))
         val_map_set(c->arena, m, "given", val_get(c->given_names, rb->name));
     if (rb->lock) {

@@ -103,6 +103,7 @@ struct app {
     struct round_role *round;       /* NULL unless `repair` has started this command (round.h) */
     const struct plan *approved;    /* the plan that the operator has approved on the terminal, or NULL */
     const struct val *approved_silent; /* the result of lock_expect_minority that this approval has named, or NULL */
+    const struct val *earlier_runs; /* the warning about unfinished runs of the runbook, as in plan.warnings; or NULL */
     const char *inputs_owner;       /* the runbook or the cluster whose inputs quorate reads now, or NULL */
     bool never_asks;  /* the source `prompt` gives no value */
     bool interrupted; /* a signal has stopped the command before its run began */

@@ -25,10 +25,13 @@ bool step_is_fail(const struct step *st) {
     return st->def && !strcmp(st->def->name, "host.fail");
 }
 
+bool step_is_sleep(const struct step *st) {
+    return st->def && !strcmp(st->def->name, "host.sleep");
+}
+
 bool step_may_change(const struct step *st) {
     const char *method = step_is_request(st) && st->with ? val_get_str(tmpl_source(st->with), "method", "GET") : "";
-    const bool is_pause = st->def && !strcmp(st->def->name, "host.sleep");
-    return step_is_act(st) && st->kind != STEP_PROBE && !st->prompt && !st->until && !is_pause && !step_is_fail(st) &&
+    return step_is_act(st) && st->kind != STEP_PROBE && !st->prompt && !st->until && !step_is_sleep(st) && !step_is_fail(st) &&
            strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0;
 }
 

@@ -16,6 +16,8 @@ bool step_repeats(const struct step *st);
 /* Whether the step is an act: an action, a probe, a command, or the work of a person. */
 bool step_is_act(const struct step *st);
 bool step_is_fail(const struct step *st);
+bool step_is_sleep(const struct step *st);
+enum { LONG_SLEEP_MS = 60 * 1000 }; /* after a longer sleep, a run looks again before a loss */
 /* Whether the step itself can change something. Waits, pauses and requests that only read cannot. */
 bool step_may_change(const struct step *st);
 /* Whether the step has an `until` whose command or request runs again after a break. with: its inputs, or NULL. */

@@ -5,7 +5,7 @@ local backups, solo = library "clusters/backups", library "clusters/solo"
 local functions = {}
 
 local remembered = { "fenced", "voter", "pending", "began_with", "memory", "may_lead", "keeps_leader", "restart",
-                     "was_second_leader", "was_running" }
+                     "was_second_leader", "was_running", "tried_before" }
 
 -- A member that has stopped shows less of its data than it showed before. A leader can have written more since then, and so
 -- can a member whose promotion is unconfirmed.

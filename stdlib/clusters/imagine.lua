@@ -139,7 +139,7 @@ imagine.imagine_return = func {
     for member, m in pairs(after.members) do
       local before = healthy.members[member]
       -- Only `memory` outlasts a run. The next run learns the number of voters from the members.
-      m.fenced, m.pending, m.voter, m.may_lead, m.was_running = nil, nil, nil, nil, nil
+      m.fenced, m.pending, m.tried_before, m.voter, m.may_lead, m.was_running = nil, nil, nil, nil, nil, nil
       m.voters = before.voters and members.works(m) and voters or nil
       if m.unreachable and not before.unreachable then
         m.unreachable, m.why, m.value, m.eligible = nil, "its machine is back", copy(before.value), before.eligible

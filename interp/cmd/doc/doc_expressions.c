@@ -116,7 +116,7 @@ void doc_expressions(void) {
     }
     doc_heading("limits");
     doc_text("The result of / has a fraction, so 6 / 2 is 3.0 inside a text. For a whole number, write 6 // 2. Expressions have "
-             "no clock. To get the time, run `date` in a step or a reading.");
+             "no clock. To get the time, run `date` in a step.");
     doc_text("Expressions cannot use os, io, debug, package, load, require, coroutine, pcall or setmetatable. One evaluation can use at most 10 million instructions, 30 "
              "seconds and 256 MiB. The `run` of a probe or an action can use at most 50 million instructions between two waits.");
 }

@@ -161,7 +161,8 @@ static bool apply_decisions(struct app *c, struct prepared *p) {
         struct prepared now;
         if (!has_more)
             return true;
-        if (!discard_given(c) || !attest_observed(c, p->rb, p->state) || !prepare_attested(c, p, &now))
+        if (!discard_given(c) || !attest_observed(c, p->rb, p->state) ||
+            !prepare_with_state(c, p, p->plan->before, &now))
             return false;
         prepared_free(p);
         *p = now;

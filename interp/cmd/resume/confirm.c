@@ -7,9 +7,9 @@
 #include "run/resume/rest.h"
 #include "run/resume/undo_plan.h"
 #include "runbook/load.h"
-#include "runbook/reading.h"
 #include "session/checks/machines.h"
 #include "session/checks/preflight.h"
+#include "session/checks/targets.h"
 #include "session/git/compare_sources.h"
 #include "session/git/step_files.h"
 #include "session/locks/lock.h"
@@ -101,41 +101,15 @@ static const struct val *find_accepted(const struct taken *t, const char *key, c
     return first;
 }
 
-static bool is_local_command(const struct step *st, const struct val *with) {
-    if (st->kind != STEP_COMMAND || with)
-        return st->kind == STEP_COMMAND && !command_node(with);
-    while (st && !val_get(st->doc, "on"))
-        st = st->parent;
-    return !st;
-}
-
-static bool has_local_step(const struct plan *p) {
-    for (const struct plan_line *l = p->lines; l && l < p->lines + p->nlines; l++) {
-        const struct runbook *rb = l->step->in;
-        for (size_t i = 0; (l == p->lines || l[-1].step->in != rb) && i < rb->nparts; i++)
-            if (rb->parts[i].reading && is_local_command(&rb->parts[i].reading->step, NULL))
-                return true;
-        const bool is_hook = l->step->def && l->step->def->own;
-        if (l->will != WILL_SKIP && l->will != WILL_ALREADY && (is_local_command(l->step, l->with) || is_hook))
-            return true;
-    }
-    return false;
-}
-
 static void compare_targets(struct review *v) {
     struct arena *a = v->app->arena;
     const struct val *then = find_accepted(v->taken, "targets", val_get(val_get(v->taken->first, "about"), "targets"));
-    if (!val_is(then, VAL_MAP) || v->app->world || !has_local_step(v->plan))
-        return;
-    const struct val *now = targets_find(v->app), *both = val_map_overlay(a, then, now);
-    for (const struct val_pair *p = both->map.pairs; p && p < both->map.pairs + val_len(both); p++) {
-        if (val_equal(val_get(then, p->key), val_get(now, p->key)))
-            continue;
-        const char *how = val_get(now, p->key) ? "has another value than" : "is not set, unlike";
-        note(v, GRADE_RISK, NULL, arena_printf(a, "another target: %s %s before the break, so local commands can act elsewhere",
-                                               p->key, val_get(then, p->key) ? how : "is set, unlike"));
-        val_map_set(a, v->accepted, "targets", now);
-    }
+    const struct val *phrases = targets_compare(v->app, then, v->plan, v->scope);
+    for (size_t i = 0; i < val_len(phrases); i++)
+        note(v, GRADE_RISK, NULL, arena_printf(a, "another target: %s before the break, so local commands can act elsewhere",
+                                               val_cstr(val_at(phrases, i))));
+    if (val_len(phrases))
+        val_map_set(a, v->accepted, "targets", targets_find(v->app));
 }
 
 static void note_misfit(struct review *v) {
@@ -170,6 +144,13 @@ static bool concerns_rollback(const struct review *v, const struct difference *d
     return d->step || d->kind == DIFFERS_FILE || has_sibling;
 }
 
+static bool has_bound_use(struct arena *a, const struct run *r, const char *use) {
+    for (struct map_iter i = map_iter(r->fans); map_next(&i);)
+        if (fan_has_bound_inputs(i.value) && !strcmp(path_use(a, i.key), use))
+            return true;
+    return false;
+}
+
 static void compare_records(struct review *v, bool is_rollback) {
     struct app *c = v->app;
     struct arena *a = c->arena;
@@ -191,6 +172,8 @@ static void compare_records(struct review *v, bool is_rollback) {
         v->has_edit |= d->is_edit;
         const char *text = d->kind == DIFFERS_NEW ? arena_printf(a, "'%s' is new", d->path) : difference_text(a, d);
         text = d->machine ? arena_printf(a, "%s. It now acts on %s", text, d->machine) : text;
+        if (d->is_feed && !is_rollback && has_bound_use(a, t->run, d->path))
+            text = arena_printf(a, "%s. The runbook that has begun there keeps its old inputs", text);
         const char *released = d->is_feed ? NULL : arena_printf(a, "resume.edits-%.8s", digest);
         text = d->is_loss && d->is_edit ? arena_printf(a, "%s. It can destroy data", text) : text;
         note(v, grade, d->is_edit ? released : d->path, text);
@@ -378,9 +361,9 @@ static bool is_asked_first(const struct app *c) {
 }
 
 int resume_confirm_rollback(struct app *c, struct taken *t, const struct rollback *r, struct asker *asker) {
-    struct val *scope = val_map_new(c->arena);
-    for (size_t i = 0; i < r->plan->nlines; i++)
-        scope_add(c->arena, r->plan->lines[i].step, path_use(c->arena, r->plan->lines[i].path), scope);
+    const struct val *scope = scope_of_rollback(c->arena, r->plan);
+    if (!resume_check_answers(c, t, scope))
+        return REPORTS_ERROR;
     struct review v = review_begin(c, t, r->plan, scope);
     compare_records(&v, true);
     if (t->undo && v.grade == GRADE_APPROVAL) /* the question of `undo` itself follows */
@@ -420,7 +403,8 @@ int resume_agreed(struct app *c, struct taken *t, const struct execution *e) {
     struct rest rest;
     if (t->run->undoing)
         return continue_rollback(c, t, &spec, e->asker);
-    if (!rest_plan(c->arena, t->id, &spec, t->p.plan, resume_options(c, t), &rest, c->err))
+    if (!rest_plan(c->arena, t->id, &spec, t->p.plan, resume_options(c, t), &rest, c->err) ||
+        !resume_check_answers(c, t, rest.scope))
         return REPORTS_ERROR;
     const bool only_ends = outdated && !val_len(run_cleanup_left(c->arena, t->run, false));
     if (only_ends && !c->opt.dry_run)
@@ -436,7 +420,7 @@ int resume_agreed(struct app *c, struct taken *t, const struct execution *e) {
     if (c->interrupted)
         return interrupted_before(c);
     find_restarts(&v);
-    resume_add_warnings(c, e->store, t, v.plan);
+    resume_add_warnings(c, e->store, t, v.plan, rest.scope);
     if (c->opt.dry_run && prints_json(c))
         print_json(&v, &rest);
     else

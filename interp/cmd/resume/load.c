@@ -145,12 +145,23 @@ static const struct val *set_at(struct arena *a, const struct val *map, const ch
     return val_map_with(a, own, key, *rest ? set_at(a, val_get(own, key), rest + 1, value) : value);
 }
 
+bool fan_has_bound_inputs(const struct fan *f) {
+    bool found = false;
+    for (size_t i = 0; f->step->sub && i < f->nitems; i++)
+        found |= f->items[i].attempt > 0;
+    return found;
+}
+
 static const struct val *find_used_feeds(struct arena *a, const struct run *r) {
     struct val *used = val_map_new(a);
     for (struct map_iter i = map_iter(r->fans); map_next(&i);) {
         const struct fan *f = i.value;
-        if (f->ended[OUT_OK] && val_get(r->approved.feeds, path_use(a, f->path)))
-            val_map_set(a, used, path_use(a, f->path), val_get(r->approved.feeds, path_use(a, f->path)));
+        const char *use = path_use(a, f->path);
+        const struct val *feeds = val_get(r->approved.feeds, use);
+        if (f->ended[OUT_OK] && feeds)
+            val_map_set(a, used, use, feeds);
+        else if (fan_has_bound_inputs(f) && val_get(feeds, "values") && !val_get(used, use))
+            val_map_set(a, used, use, val_map_with(a, NULL, "values", val_get(feeds, "values")));
     }
     return used;
 }

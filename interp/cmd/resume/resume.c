@@ -109,6 +109,8 @@ static bool read_run(struct app *c, struct store *s, struct taken *t) {
     t->first = t->events[0]->data;
     for (size_t i = 0; i < t->n; i++)
         typed_paths_add(val_get(val_get(t->events[i]->data, "about"), "typed_paths"));
+    for (size_t i = t->n; !c->opt.parallel && i-- > 0;)
+        c->opt.parallel = val_get_str(val_get(t->events[i]->data, "about"), "parallel", NULL);
     t->folder = run_folder_find(c, t->first);
     limit_set(c, val_get(t->first, "limit"));
     c->loader.cluster = val_get_str(t->first, "cluster", NULL);
@@ -166,7 +168,7 @@ static void warn_of_secret(struct app *c, const struct taken *t, const struct in
  * as for a new run. */
 static bool inputs_again(struct app *c, const struct taken *t, const struct val **ret) {
     const struct val *now = NULL, *then = val_get(t->first, "inputs");
-    if (!inputs_given(c, t->rb, &now))
+    if (!inputs_given(c, t->rb, &now) || !resume_check_inputs(c, t, now))
         return false;
     struct val *given = val_map_new(c->arena);
     for (size_t i = 0; i < t->rb->ninputs; i++) {
@@ -193,13 +195,6 @@ static const struct val *recorded_vars(struct app *c, const struct taken *t) {
         if (!t->events[0]->masked || !is_masked(all->map.pairs[i].val))
             val_map_set(c->arena, known, all->map.pairs[i].key, all->map.pairs[i].val);
     return known;
-}
-
-static bool because(struct app *c) {
-    if (!c->opt.skip.n == !c->opt.because)
-        return true;
-    err_add(c->err, mark_none(), "usage", c->opt.skip.n ? "--skip needs a reason for the journal: --because WHY" : "--because can only be used with --skip");
-    return false;
 }
 
 static size_t ids_of(const struct runbook *rb, const char **names, size_t n, size_t max) {
@@ -327,7 +322,7 @@ static int lock_and_continue(struct app *c, struct taken *t, struct execution *e
 
 int resume_run(struct app *c, struct store *s, const char *id, bool undo) {
     struct taken t = {.id = id, .undo = undo, .approvals = val_map_new(c->arena)};
-    if ((!undo && !because(c)) || !read_run(c, s, &t) || !same_site(c, &t) || !resume_load(c, &t) || !take_waiver(c, &t) ||
+    if (!resume_check_options(c, &t) || !read_run(c, s, &t) || !same_site(c, &t) || !resume_load(c, &t) || !take_waiver(c, &t) ||
         !approved_known(c, t.rb) || !git_required(c, t.rb))
         return 0;
     struct execution e = {.store = s, .run_id = t.id, .asker = asker_of(c)};

@@ -45,12 +45,22 @@ struct resume resume_options(struct app *c, const struct taken *t);
 bool resume_load(struct app *c, struct taken *t);
 /* Returns the runbook with the texts in the journal, or NULL. */
 const struct runbook *resume_own_runbook(struct app *c, const struct taken *t);
-/* A setting of the site keeps the value that a finished step has used. A rollback keeps all settings and groups of its run. */
+/* Whether the step has begun a runbook, which keeps its inputs. */
+bool fan_has_bound_inputs(const struct fan *f);
+/* A setting of the site keeps the value that a finished step or such a runbook has used.
+ * A rollback keeps all settings and groups of its run. */
 void resume_keep_site_values(struct app *c, const struct taken *t);
 
 /* ---- warnings.c ---- */
 
-void resume_add_warnings(struct app *c, struct store *s, const struct taken *t, const struct plan *p);
+void resume_add_warnings(struct app *c, struct store *s, const struct taken *t, const struct plan *p, const struct val *scope);
+
+/* ---- typed.c. Each returns false with an error if an option contradicts the run ---- */
+
+bool resume_check_options(struct app *c, const struct taken *t);
+/* given: the result of inputs_given. */
+bool resume_check_inputs(struct app *c, const struct taken *t, const struct val *given);
+bool resume_check_answers(struct app *c, const struct taken *t, const struct val *scope);
 
 /* ---- confirm.c ---- */
 

@@ -2,6 +2,7 @@
 #include "cmd/resume/resume.h"
 
 #include "plan/review/secrets.h"
+#include "run/resume/rest.h"
 #include "store/walk.h"
 
 #include <string.h>
@@ -28,21 +29,22 @@ static void warn_of_later_run(struct app *c, struct store *s, const struct taken
 }
 
 /* The shipped runbooks only repeat the reading of a secret that they do not change. */
-static void warn_of_repeated_secret(struct app *c, const struct fan *f, const struct plan *p) {
+static void warn_of_repeated_secret(struct app *c, const struct fan *f, const struct plan *p, struct steps_left left) {
     if (!f->step->secret || !f->step->repeatable || !f->ended[OUT_OK] || files_has_embedded(c->files, f->step->in->src))
         return;
     const struct secret_users users = secret_users_find(c->arena, f->step);
     for (size_t k = 0; k < users.n; k++)
-        for (const struct plan_line *l = p->lines; l && l < p->lines + p->nlines; l++)
+        for (const struct step_left *l = left.items; l && l < left.items + left.n; l++)
             if (l->step == users.steps[k]) {
                 warn(c, p, arena_printf(c->arena, "The finished step '%s' runs again, because '%s' needs its secret outputs. If "
-                                                  "the run has changed what it reads, it gives another value", f->path, l->path));
+                                                  "the run has changed what it reads, it gives another value", f->path, l->use));
                 return;
             }
 }
 
-void resume_add_warnings(struct app *c, struct store *s, const struct taken *t, const struct plan *p) {
+void resume_add_warnings(struct app *c, struct store *s, const struct taken *t, const struct plan *p, const struct val *scope) {
+    const struct steps_left left = scope_steps(c->arena, t->rb, scope);
     warn_of_later_run(c, s, t, p);
     for (struct map_iter i = map_iter(t->run->fans); map_next(&i);)
-        warn_of_repeated_secret(c, i.value, p);
+        warn_of_repeated_secret(c, i.value, p, left);
 }

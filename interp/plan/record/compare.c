@@ -348,8 +348,11 @@ static void compare_head(struct comparer *c, const struct runbook *rb, const cha
     const struct val *now = val_get(val_get(c->spec->now.uses, use), "head");
     for (size_t i = 0; val_is(then, VAL_MAP) && i < val_len(then) + val_len(now); i++) {
         const char *key = (i < val_len(then) ? &then->map.pairs[i] : &now->map.pairs[i - val_len(then)])->key;
+        const char *bare_key = arena_printf(c->arena, "bare %s", key);
+        const struct val *bare = val_get(val_get(c->spec->then.uses, use), bare_key);
         if ((i >= val_len(then) && val_get(then, key)) || is_after != !strcmp(key, "postconditions") ||
-            val_equal(val_get(then, key), val_get(now, key)))
+            val_equal(val_get(then, key), val_get(now, key)) ||
+            (val_cstr(bare) && val_equal(bare, val_get(val_get(c->spec->now.uses, use), bare_key))))
             continue;
         report(c, (struct difference){.kind = DIFFERS_HEAD, .path = use, .name = key, .is_edit = true, .runbook = rb});
         if (!is_traced(key))

@@ -48,6 +48,7 @@ struct conversion {
 static struct val *convert_step(const struct conversion *c, const struct step *st, const char *key, const char *use) {
     struct arena *a = c->arena;
     struct val *entry = val_map_set_all(a, val_map_new(a), val_get(c->present, use));
+    val_map_set(a, entry, "bare step", val_null()); /* the present digest would hide each edit */
     const struct val *text = val_get(c->old.uses, key), *opening = val_get(c->old.uses, arena_printf(a, "%s opens", key));
     const bool is_edited = !val_equal(text, val_get(entry, "text")) && !val_equal(text, step_text_digest(a, st, true));
     const bool has_gate = val_equal(val_get(c->old.uses, arena_printf(a, "%s gate", key)), digest_gate(a, st));
@@ -73,6 +74,7 @@ static void convert_runbook(const struct conversion *c, const struct runbook *rb
             val_map_set(a, head, *key, old);
     }
     val_map_set(a, entry, "head", head);
+    val_map_set(a, entry, "bare preconditions", val_null());
     struct map *steps = map_new(a);
     for (size_t i = 0; i < rb->nall; i++)
         map_put(steps, old_step_key(a, rb->all[i]), rb->all[i]);

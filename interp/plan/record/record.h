@@ -14,7 +14,8 @@
  *
  * A *use* is the path of a step without its items (path_use), or "" for the main runbook. So a runbook that is used twice has two
  * sets of entries. `uses` maps each use, in the order of the runbook, to the digests of its text: one for each step_aspect, and
- * for a runbook `head`, with one for each of its other keys. `loses` marks a step with a loss.
+ * for a runbook `head`, with one for each of its other keys. `loses` marks a step with a loss. `bare step`, `bare preconditions`
+ * and `bare postconditions` are digests without the messages of checks. If they are the same, only wording has changed.
  * `feeds` maps each use to what else it depends on (feeds.c). */
 #ifndef PLAN_RECORD_RECORD_H
 #define PLAN_RECORD_RECORD_H

@@ -28,11 +28,31 @@ struct val *step_own_keys(struct arena *a, const struct step *st, bool with_word
     return own;
 }
 
-const struct val *step_text_digest(struct arena *a, const struct step *st, bool with_wording) {
+static const struct val *text_keys(struct arena *a, const struct step *st, bool with_wording) {
     struct val *own = step_own_keys(a, st, with_wording);
     if (st->script_file)
         val_map_set(a, own, "script", val_str(a, st->script_file->digest));
-    return record_digest(a, own);
+    return own;
+}
+
+const struct val *step_text_digest(struct arena *a, const struct step *st, bool with_wording) {
+    return record_digest(a, text_keys(a, st, with_wording));
+}
+
+static const struct val *without_keys(struct arena *a, const struct val *map, const char *const *keys) {
+    return val_is(map, VAL_MAP) ? val_map_without(a, map, keys) : map;
+}
+
+static const struct val *without_message(struct arena *a, const struct val *check) {
+    return without_keys(a, check, (const char *const[]){"message", NULL});
+}
+
+/* keys: of a step or a runbook. */
+static const struct val *without_messages(struct arena *a, const struct val *keys) {
+    for (const char *const *key = (const char *const[]){"preconditions", "postconditions", NULL}; *key; key++)
+        if (val_is(val_get(keys, *key), VAL_LIST))
+            keys = val_map_with(a, keys, *key, val_convert_each(a, val_get(keys, *key), without_message));
+    return val_get(keys, "fail") ? val_map_with(a, keys, "fail", val_null()) : keys;
 }
 
 static struct val *select_keys(struct arena *a, const struct step *st, const char *const *keys) {
@@ -81,12 +101,17 @@ const struct val *step_digest(struct arena *a, const struct step *st, enum step_
 
 static const char *const aspect_names[] = {[ASPECT_TEXT] = "text", [ASPECT_OPENING] = "opens", [ASPECT_GATE] = "gate", NULL};
 
-bool use_has(struct arena *a, const struct val *use, const struct step *st, enum step_aspect aspect) {
-    return val_equal(val_get(use, aspect_names[aspect]), step_digest(a, st, aspect));
+/* The other digests include the messages of checks, as those of release 0.8.0 do. Returns NULL if there is no message. */
+static const struct val *digest_bare_step(struct arena *a, const struct step *st) {
+    const struct val *keys = text_keys(a, st, false), *bare = without_messages(a, keys);
+    const bool has_checks = val_get(keys, "preconditions") || val_get(keys, "fail");
+    return has_checks ? record_digest(a, val_map_with(a, bare, " gate", val_map_with(a, without_messages(a, find_gate(a, st)),
+                                                                                  "text", val_null()))) : NULL;
 }
 
-static const struct val *without_keys(struct arena *a, const struct val *map, const char *const *keys) {
-    return val_is(map, VAL_MAP) ? val_map_without(a, map, keys) : map;
+bool use_has(struct arena *a, const struct val *use, const struct step *st, enum step_aspect aspect) {
+    return val_equal(val_get(use, aspect_names[aspect]), step_digest(a, st, aspect)) ||
+           (val_get_str(use, "bare step", NULL) && val_equal(val_get(use, "bare step"), digest_bare_step(a, st)));
 }
 
 /* The journal has the inputs of the main runbook, so their defaults no longer count. */
@@ -114,11 +139,16 @@ const char *step_use(struct arena *a, const char *owner, const struct step *st) 
 
 static void add_uses(struct arena *a, const struct runbook *rb, const char *owner, struct val *entry, struct val *all) {
     val_map_set(a, entry, "head", digest_head(a, rb, !*owner));
+    for (const char *const *key = (const char *const[]){"preconditions", "postconditions", NULL}; *key; key++)
+        if (val_get(rb->doc, *key))
+            val_map_set(a, entry, arena_printf(a, "bare %s", *key),
+                        record_digest(a, val_get(without_messages(a, rb->doc), *key)));
     for (size_t i = 0; i < rb->nall; i++) {
         const char *use = step_use(a, owner, rb->all[i]);
         struct val *own = val_map_new(a);
         for (enum step_aspect aspect = 0; aspect_names[aspect]; aspect++)
             val_map_set_text(a, own, aspect_names[aspect], val_cstr(step_digest(a, rb->all[i], aspect)));
+        val_map_set_text(a, own, "bare step", val_cstr(digest_bare_step(a, rb->all[i])));
         if (step_can_lose(rb->all[i]))
             val_map_set(a, own, "loses", val_bool(a, true));
         val_map_set(a, all, use, own);
@@ -155,7 +185,7 @@ static bool has_hidden_change(const struct val *kept, const struct val *approved
         return !val_equal(kept, now) && val_equal(approved, now);
     for (size_t i = 0; i < val_len(kept) + val_len(now); i++) {
         const char *key = (i < val_len(kept) ? &kept->map.pairs[i] : &now->map.pairs[i - val_len(kept)])->key;
-        if (has_hidden_change(val_get(kept, key), val_get(approved, key), val_get(now, key)))
+        if (strncmp(key, "bare ", 5) != 0 && has_hidden_change(val_get(kept, key), val_get(approved, key), val_get(now, key)))
             return true;
     }
     return false;

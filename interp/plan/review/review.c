@@ -362,6 +362,7 @@ static void review_runbook(const struct review *r, const struct runbook *rb, boo
     map_put(r->visited, rb->src->name, r->visited);
     struct map *fetched = map_new(r->arena);
     review_guards(r, rb);
+    review_sleep_before_loss(r, rb);
     for (size_t i = 0; i < rb->npre; i++)
         review_lasting(r, rb, &rb->pre[i]);
     for (size_t i = 0; i < rb->nall; i++) {
@@ -388,6 +389,7 @@ static struct review begin_review(struct loader *ld, const struct val *site, str
 void runbook_review(struct loader *ld, const struct runbook *rb, const struct val *site, struct err *err) {
     struct review r = begin_review(ld, site, err);
     review_runbook(&r, rb, true);
+    review_sleep_with_lock(&r, rb);
     (void)review_pipes(&r, rb->root, NULL);
     runbook_each_command(rb, review_cd, &r);
 }

@@ -63,10 +63,12 @@ void folder_watch_word(struct folder_watch *w, const char *word, const char *at)
 /* For each operator apart from a pipe. ends_command: a command stands before it on its line. */
 void folder_watch_operator(struct folder_watch *w, const char *at, bool ends_command);
 
-/* ---- guards.c, secrets.c, site.c ---- */
+/* ---- guards.c, secrets.c, site.c, sleeps.c ---- */
 
 void review_secret(const struct review *r, const struct step *st);
 void review_guards(const struct review *r, const struct runbook *rb);
+void review_sleep_before_loss(const struct review *r, const struct runbook *rb);
+void review_sleep_with_lock(const struct review *r, const struct runbook *rb);
 void review_site(const struct review *r, const struct runbook *const *runbooks, size_t n);
 
 #endif

@@ -30,7 +30,8 @@ const struct event_info event_infos[EV_COUNT] = {
                          {"plan", "ID and SHA-256 of the saved plan; absent without a saved plan"},
                          {"about", "the program, its user, and the commit of the runbook: {version, host, user, uid, pid, yes, "
                                    "because, git, drill, machines, place, repair, fault, approval, health, targets, "
-                                   "typed_paths, given}. given: the names of the inputs from the user or from a repair. "
+                                   "typed_paths, given, parallel}. parallel: the text of --parallel. "
+                                   "given: the names of the inputs from the user or from a repair. "
                                    "targets: the digests of variables such as KUBECONFIG. "
                                    "typed_paths: those that quorate has made absolute, as {path: {input, relative}}. "
                                    "health: the entries of `health` that state.observed has. "

@@ -43,7 +43,7 @@ struct event {
 /* The format of a record. A minor version only adds fields. quorate rejects records of another major version. Version 1.1 added `masked`. Version 1.2 added
  * `texts`, which keeps the spelling of numbers such as 3.10 (val_texts). Version 1.3 added fields for the facts that only texts had before
  * (old_formats.h). Version 1.4 added `bytes`, which keeps strings that are not UTF-8 (val_bytes). */
-#define EVENT_FORMAT "1.8"
+#define EVENT_FORMAT "1.9"
 
 struct event_field {
     const char *name, *text;

@@ -3,6 +3,7 @@
 #include "base/clock.h"
 #include "run/ask/internal.h"
 #include "run/observe/internal.h"
+#include "run/resume/rest.h"
 #include "steps/change.h"
 
 #include <string.h>
@@ -264,14 +265,6 @@ void change_rehearse(struct live *l) {
     }
 }
 
-/* An interrupt can end an act before it has sent a change. `failure` names the stage that has prevented the start of a command.
- * With `until`, an earlier try may have started. */
-static bool is_unsent(const struct item *it) {
-    const struct step *st = it->fan->step;
-    const bool has_not_started = st->kind == STEP_COMMAND && it->outcome == OUT_FAILED && val_get(it->outputs, "failure");
-    return step_is_act(st) && !st->until && (it->outcome == OUT_SKIPPED || has_not_started);
-}
-
 void change_record_end(struct live *l, enum outcome outcome) {
     const struct item *it = l->item;
     if (!it->change || it->rescuing || it->undoing || outcome == OUT_UNKNOWN)
@@ -282,7 +275,17 @@ void change_record_end(struct live *l, enum outcome outcome) {
     if (outcome == OUT_OK)
         record_stage(l, it->change, doubt ? CHANGE_UNFENCED : CHANGE_OK);
     else
-        record_stage(l, it->change, is_unsent(it) ? CHANGE_UNSENT : CHANGE_FAILED);
+        record_stage(l, it->change, item_has_failed_unsent(it) ? CHANGE_UNSENT : CHANGE_FAILED);
+}
+
+void change_record_unsent(struct live *l) {
+    if (l->item->change)
+        record_stage(l, l->item->change, l->item->fan->step->until ? CHANGE_FAILED : CHANGE_UNSENT);
+}
+
+void change_forget_unsent_groups(struct exec *x) {
+    for (struct map_iter i = map_iter(run_unsent_groups(x->scratch, x->run)); map_next(&i);)
+        record_stage(live_of(x, i.value), ((struct item *)i.value)->change, CHANGE_UNSENT);
 }
 
 int64_t change_confirmation_left(struct live *l) {

@@ -21,6 +21,10 @@ void change_record_start(struct live *l, struct val *data);
 void change_rehearse(struct live *l);
 /* Call this before EV_ENDED, unless the same item makes another attempt. */
 void change_record_end(struct live *l, enum outcome outcome);
+/* Call this instead if the attempt has certainly sent nothing, and the item can begin again. */
+void change_record_unsent(struct live *l);
+/* Call this when a rollback begins. Until then, an unfinished group can continue, so it keeps its facts. */
+void change_forget_unsent_groups(struct exec *x);
 /* No member leads between a demotion and the next promotion. So the operator approves a switchover before its demotion. */
 bool change_begins_switchover(const struct live *l);
 /* Call this while the result of the item's change is visible. Returns for how many more ms it must stay visible. */

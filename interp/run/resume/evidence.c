@@ -1,13 +1,16 @@
 /* A break ends old evidence. Before the next change, the checks that have passed since the last change must hold again.
- * Older checks only warn, once for each resume. They all run beside the tree of steps, so they change no outputs. */
+ * Older checks only warn, once for each resume, suspension or long sleep. They all run beside the tree of steps, so they
+ * change no outputs. */
 #include "run/resume/rest.h"
 
+#include "base/clock.h"
 #include "run/ask/internal.h"
 #include "run/engine_internal.h"
 #include "run/observe/internal.h"
 #include "run/resume/internal.h"
 #include "runbook/reading.h"
 #include "steps/guard.h"
+#include "steps/rules.h"
 
 struct evidence {
     struct live live;           /* its item is the runbook whose parts it observes */
@@ -15,6 +18,8 @@ struct evidence {
     const struct item **homes;  /* the open runbooks that still need a look for their preconditions */
     size_t nhomes, homes_cap;
     bool needs_preconditions, is_resumed;
+    bool is_break;              /* otherwise the run has only slept */
+    bool has_waited;            /* this process has slept or was suspended, so no plan has shown the older checks */
     struct map *warned;         /* the conditions with a warning. One is enough for all items of a loop */
     struct passed_check *checks;
     size_t nchecks;             /* those that are left. The last one is in progress */
@@ -34,6 +39,17 @@ void evidence_note_break(struct exec *x, bool is_resumed) {
         x->evidence = arena_new_of(x->arena, struct evidence);
     x->evidence->needs_preconditions |= !is_resumed;
     x->evidence->is_resumed |= is_resumed;
+    x->evidence->is_break = true;
+}
+
+void evidence_note_sleep(struct live *l) {
+    struct exec *x = l->x;
+    if (duration_or(val_get_str(l->item->with, "duration", NULL), 0) <= LONG_SLEEP_MS || !run_has_loss_left(x->run))
+        return;
+    x->changed = x->order + 1;
+    if (!x->evidence)
+        x->evidence = arena_new_of(x->arena, struct evidence);
+    x->evidence->needs_preconditions = x->evidence->has_waited = true;
 }
 
 void evidence_note_suspension(struct live *l) {
@@ -43,8 +59,10 @@ void evidence_note_suspension(struct live *l) {
     l->suspensions = suspensions;
     if (x->evidence && x->evidence->has_begun) /* the checks begin again when they have ended */
         return;
-    if (suspensions != x->suspensions && x->turn > 1) /* an earlier one was before the first step */
+    if (suspensions != x->suspensions && x->turn > 1) { /* an earlier one was before the first step */
         evidence_note_break(x, false);
+        x->evidence->has_waited = true;
+    }
     x->suspensions = suspensions;
 }
 
@@ -116,7 +134,8 @@ static void judge(struct live *l) {
     const struct evaluated now = passed_check_judge(&x->ev, c, e->outputs);
     if (!now.ok && !c->is_recent)
         warn(x, c, now);
-    if (!now.ok && !c->is_recent && x->spec->has_terminal) { /* the plan that the person has approved lacks this warning */
+    /* The plan that the person has approved lacks this warning. After a sleep, the question of the loss has it. */
+    if (!now.ok && !c->is_recent && x->spec->has_terminal && e->is_break) {
         const char *text = arena_strdup(x->arena, passed_check_warning(&x->ev, c, now));
         e->question = (struct question){.path = c->path, .text = text};
         after_commit(l, ask_go, &e->question);
@@ -207,7 +226,9 @@ static void proceed(struct live *l) {
         observe(l, l->item, parts, proceed);
     } else if (e->needs_preconditions) {
         e->needs_preconditions = false;
-        recheck_preconditions(x, false);
+        recheck_preconditions(x, e->is_break ? RECHECK_BREAK : RECHECK_SLEEP);
+        if (e->has_waited)
+            recheck_warn_of_runbook(x);
         proceed(l);
     } else if (e->nchecks && e->checks[e->nchecks - 1].runs) {
         try_again(l, &e->checks[e->nchecks - 1]);
@@ -228,7 +249,8 @@ static void collect(struct exec *x, struct evidence *e) {
     for (size_t i = run_passed_checks(x->arena, x->run, &all), cap = 0; i-- > 0;) {
         const struct passed_check *c = &all[i];
         const struct runbook *rb = passed_check_origin(c).in;
-        const bool warns = e->is_resumed && !c->is_planned && !rb->is_shipped;
+        const bool warns = !rb->is_shipped && ((e->is_resumed && !c->is_planned) || (e->has_waited && !c->runs));
+        all[i].is_recent &= e->is_break;
         if ((c->is_recent || warns) &&
             (x->spec->runner->real || !(c->runs || reading_in_expr(rb, c->condition))))
             *arena_push(x->arena, e->checks, e->nchecks, cap) = all[i];

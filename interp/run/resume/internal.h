@@ -19,9 +19,15 @@ void orphan_end(struct live *l, bool not_done, const char *why);
 
 /* ---- recheck.c ---- */
 
-/* Call this after a break, when the state was observed. Stops the run if a precondition no longer holds. is_resumed: an earlier
- * process has run the finished steps. */
-void recheck_preconditions(struct exec *x, bool is_resumed);
+enum recheck_cause {
+    RECHECK_RESUME, /* an earlier process has run the finished steps */
+    RECHECK_BREAK,
+    RECHECK_SLEEP,  /* only the preconditions with `lasting` count */
+};
+/* Call this when the state was observed. Stops the run if a precondition no longer holds. */
+void recheck_preconditions(struct exec *x, enum recheck_cause cause);
+/* Warns of each other precondition of the main runbook that is false now, if a loss is left. */
+void recheck_warn_of_runbook(struct exec *x);
 /* Adds the parts that these checks read in the runbook of this item. */
 void recheck_parts(struct exec *x, const struct item *home, struct map *set);
 
@@ -29,6 +35,8 @@ void recheck_parts(struct exec *x, const struct item *home, struct map *set);
 
 /* Call this when the run is resumed, and after each answer of a person. */
 void evidence_note_break(struct exec *x, bool is_resumed);
+/* Call this after a sleep has ended. */
+void evidence_note_sleep(struct live *l);
 /* Call this before a step reads the state. A suspension is a break, and ends each look that has begun before it. */
 void evidence_note_suspension(struct live *l);
 /* Call this before a step begins. Returns true if the step is a change, and must wait until the old evidence was checked. */

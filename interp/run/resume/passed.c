@@ -175,6 +175,11 @@ const char *passed_check_warning(const struct evaluator *ev, const struct passed
                         c->pre ? with_period(ev->arena, now.why) : "", c->pre ? " " : "");
 }
 
+const char *runbook_check_warning(struct arena *a, const struct plan_check *now) {
+    return arena_printf(a, "a precondition had passed, and %s now: %s The steps of this run can be the reason, so the run does "
+                           "not stop.", now->untold ? "cannot be checked" : "does not hold", with_period(a, now->message));
+}
+
 /* The recorded inputs are those that were approved. Only a secret has to come from the present ones. */
 struct act_call passed_check_call(const struct evaluator *ev, const struct passed_check *c) {
     const struct val *with = c->item->with;

@@ -5,6 +5,7 @@
 #include "run/ask/internal.h"
 #include "run/observe/internal.h"
 #include "run/resume/internal.h"
+#include "run/resume/rest.h"
 #include "steps/guard.h"
 
 /* After a break, quorate checks the preconditions of each unfinished runbook and group again. After its first change, it can have
@@ -64,27 +65,29 @@ static void stop(struct exec *x, const char *name, const struct plan_check *fail
                                                  false);
 }
 
-static bool needs_only_lasting(const struct exec *x, struct progress made, bool is_resumed) {
-    return made.has_changed || (made.may_have_changed && (!is_resumed || names_has(x->run->waived, "preconditions")));
+static bool needs_only_lasting(const struct exec *x, struct progress made, enum recheck_cause cause) {
+    if (made.has_changed || cause == RECHECK_SLEEP)
+        return true;
+    return made.may_have_changed && (cause == RECHECK_BREAK || names_has(x->run->waived, "preconditions"));
 }
 
 static bool is_open_group(const struct item *it) {
     return it->fan && it->fan->step->npre && it->status == ITEM_INSIDE && !it->rescuing && !fan_is_cleanup(it->fan);
 }
 
-static void recheck_group(struct exec *x, struct item *it, struct progress made, bool is_resumed) {
-    const bool only_lasting = needs_only_lasting(x, made, is_resumed);
+static void recheck_group(struct exec *x, struct item *it, struct progress made, enum recheck_cause cause) {
+    const bool only_lasting = needs_only_lasting(x, made, cause);
     const struct plan_check result = live_check_preconditions(live_of(x, it), only_lasting);
     if (!result.held)
         stop(x, arena_printf(x->scratch, "'%s'", it->path), &result,
              made.may_have_changed && !only_lasting && live_check_preconditions(live_of(x, it), true).held);
 }
 
-static void recheck(struct exec *x, const struct item *it, struct progress made, bool only_warns, bool is_resumed) {
+static void recheck(struct exec *x, const struct item *it, struct progress made, bool only_warns, enum recheck_cause cause) {
     struct arena *a = x->scratch;
     const struct runbook *rb = it->rb;
     const struct scope scope = eval_scope(&x->ev, origin_of_runbook(it));
-    const bool only_lasting = needs_only_lasting(x, made, is_resumed);
+    const bool only_lasting = needs_only_lasting(x, made, cause);
     struct val *warnings = val_map_new(a);
     for (size_t i = 0; made.has_work_left && !x->run->stopping && i < rb->nrequires + rb->npre; i++) {
         const struct check *c = i < rb->nrequires ? &rb->requires[i] : &rb->pre[i - rb->nrequires];
@@ -116,20 +119,37 @@ void recheck_parts(struct exec *x, const struct item *home, struct map *set) {
     }
 }
 
-void recheck_preconditions(struct exec *x, bool is_resumed) {
+void recheck_preconditions(struct exec *x, enum recheck_cause cause) {
     const struct run *r = x->run;
     if (r->undoing)
         return;
     struct map *all = find_progress(x);
     const struct progress whole = *progress_of(x->scratch, all, &r->root);
-    recheck(x, &r->root, whole, whole.is_irreversible, is_resumed);
+    recheck(x, &r->root, whole, whole.is_irreversible, cause);
     for (struct map_iter i = map_iter(r->items); map_next(&i);) {
         struct item *it = i.value;
         if (is_open_group(it) && !r->stopping && progress_of(x->scratch, all, it)->has_work_left)
-            recheck_group(x, it, *progress_of(x->scratch, all, it), is_resumed);
+            recheck_group(x, it, *progress_of(x->scratch, all, it), cause);
         if (!it->rb || it->status != ITEM_INSIDE || it->rescuing)
             continue;
         observe_restore(live_of(x, it));
-        recheck(x, it, *progress_of(x->scratch, all, it), whole.is_irreversible, is_resumed);
+        recheck(x, it, *progress_of(x->scratch, all, it), whole.is_irreversible, cause);
     }
+}
+
+void recheck_warn_of_runbook(struct exec *x) {
+    struct arena *a = x->scratch;
+    const struct runbook *rb = x->run->rb;
+    if (x->run->stopping || rb->is_shipped || !run_has_loss_left(x->run))
+        return;
+    const struct scope scope = eval_scope(&x->ev, origin_of_runbook(&x->run->root));
+    struct val *warnings = val_map_new(a);
+    for (const struct check *c = rb->pre; c && c < rb->pre + rb->npre; c++) {
+        struct plan_check now = plan_check_leniently(a, x->spec->ld, c, &scope);
+        if (now.held || c->is_warning || c->is_lasting)
+            continue;
+        now.message = runbook_check_warning(a, &now);
+        val_map_set(a, warnings, now.message, val_at(failed_checks_val(a, &now, 1), 0));
+    }
+    note_warnings(x, warnings);
 }

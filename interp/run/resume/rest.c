@@ -41,95 +41,21 @@ static const struct val *add_decisions(struct arena *a, const struct val *run, c
     return val_len(recorded) ? val_map_with(a, run, key, names) : run;
 }
 
+struct model *replay_state(struct arena *a, const struct run *r, const struct plan *observed, const struct model *present) {
+    struct model *state = model_clone(present);
+    for (const struct part *p = r->rb->parts; p && p < r->rb->parts + r->rb->nparts; p++) {
+        const struct val *now = val_get(observed->before, p->name);
+        if (p->cluster && now)
+            model_set(state, p->name, cluster_refresh(p->cluster, now, map_get(r->state, p->name), a));
+    }
+    return state;
+}
+
 void replay_prepare(struct arena *a, struct run *r, const struct plan *observed, struct plan_spec *spec) {
     r->root.inputs = observed->inputs;
     r->root.runbook_vars = bind_vars(observed->bind);
     hide_secrets(a, r);
     spec->run = add_decisions(a, add_decisions(a, spec->run, "attested", r->attested), "discarded", r->discarded);
-}
-
-/* ---- the steps that are left. They come from the tree, because a prediction can miss a step ---- */
-
-static void add_steps(struct arena *a, struct step *const *steps, size_t n, const char *owner, struct val *scope) {
-    for (size_t i = 0; i < n; i++)
-        scope_add(a, steps[i], path_step(a, owner, steps[i]), scope);
-}
-
-void scope_add(struct arena *a, const struct step *st, const char *use, struct val *scope) {
-    if (val_get(scope, use))
-        return;
-    val_map_set(a, scope, use, val_bool(a, true));
-    add_steps(a, st->children, st->nchildren, use, scope);
-    add_steps(a, st->rescue, st->nrescue, use, scope);
-    add_steps(a, st->undo, st->nundo, use, scope);
-    if (st->sub)
-        add_steps(a, st->sub->root->children, st->sub->root->nchildren, use, scope);
-}
-
-static bool can_continue(const struct fan *f) {
-    if (f->status == FAN_OVER && !fan_blocks(f))
-        return false;
-    for (; f; f = f->owner->fan)
-        if (f->list != f->owner->fans || (f->owner->status == ITEM_OVER && !outcome_is_bad(f->owner->outcome)))
-            return false;
-    return true;
-}
-
-/* Whether an item of the step can still begin from its start. */
-static bool has_item_left(const struct fan *f) {
-    bool found = !f->nitems;
-    for (size_t i = 0; !found && i < f->nitems; i++)
-        found = f->items[i].status == ITEM_NEW || f->items[i].status == ITEM_ASKED || f->items[i].status == ITEM_RETRYING ||
-                (f->items[i].status == ITEM_OVER && f->items[i].outcome != OUT_UNKNOWN && outcome_is_bad(f->items[i].outcome) &&
-                 !f->items[i].nfans);
-    return found;
-}
-
-/* The undo steps of a step that has succeeded keep their approval, because they belong to the values that it has used. */
-static const struct val *find_scope(struct arena *a, const struct run *r) {
-    struct val *whole = val_map_new(a), *scope = val_map_new(a), *undone = val_map_new(a);
-    struct map *begun = map_new(a);
-    struct passed_check *checks;
-    for (size_t i = run_passed_checks(a, r, &checks); i-- > 0;)
-        if (checks[i].runs || checks[i].is_recent)
-            val_map_set(a, scope, path_use(a, checks[i].fan->path), val_bool(a, false));
-    for (struct map_iter i = map_iter(r->fans); map_next(&i);) {
-        const struct fan *f = i.value;
-        const char *use = path_use(a, f->path);
-        if (can_continue(f) && has_item_left(f))
-            scope_add(a, f->step, use, whole);
-        else if (can_continue(f))
-            add_steps(a, f->step->rescue, f->step->nrescue, use, whole);
-        if (can_continue(f))
-            val_map_set(a, scope, use, val_bool(a, !f->nitems));
-        if (f->ended[OUT_OK])
-            add_steps(a, f->step->undo, f->step->nundo, use, undone);
-        if (f->nitems)
-            map_put(begun, use, begun);
-    }
-    for (const struct val_pair *p = whole->map.pairs; p && p < whole->map.pairs + val_len(whole); p++)
-        if (!val_get(undone, p->key))
-            val_map_set(a, scope, p->key, val_bool(a, !map_get(begun, p->key)));
-    return scope;
-}
-
-static bool contains_loss(const struct step *st) {
-    bool found = st->role != ROLE_ALWAYS && (step_can_lose(st) || (st->sub && contains_loss(st->sub->root)));
-    for (size_t i = 0; !found && st->role != ROLE_ALWAYS && i < st->nchildren + st->nrescue; i++)
-        found = contains_loss(i < st->nchildren ? st->children[i] : st->rescue[i - st->nchildren]);
-    return found;
-}
-
-bool run_has_loss_left(const struct run *r) {
-    for (struct map_iter i = map_iter(r->fans); map_next(&i);) {
-        const struct fan *f = i.value;
-        if (!can_continue(f) || fan_is_cleanup(f) || !has_item_left(f))
-            continue;
-        for (const struct fan *around = f; around; around = around->owner->fan) /* a group can declare the loss of its steps */
-            if (around == f ? contains_loss(f->step) : around->step->change && step_can_lose(around->step))
-                return true;
-    }
-    return false;
 }
 
 /* ---- the checks that have passed ---- */
@@ -187,9 +113,7 @@ static void note_preconditions(const struct evaluator *ev, const struct evaluato
         if (c->is_lasting || !has_changed)
             val_list_add(a, notes, val_printf(a, "A precondition does not hold now: %s", now.message));
         else if (has_loss && (!is_shipped || plan_check_leniently(a, ev->ld, c, &last_scope).held))
-            val_list_add(a, notes, val_printf(a, "Warning: a precondition had passed, and %s now: %s The steps of this run "
-                                                 "can be the reason, so the run does not stop.",
-                                              now.untold ? "cannot be checked" : "does not hold", with_period(a, now.message)));
+            val_list_add(a, notes, val_printf(a, "Warning: %s", runbook_check_warning(a, &now)));
     }
 }
 
@@ -253,12 +177,9 @@ bool rest_plan(struct arena *a, const char *id, const struct plan_spec *given, c
     if (!choices || !run_apply(r, event_new(a, EV_RESUMED, 0, NULL, 0, choices), err) || !resume_check_claims(r, &re, err))
         return false;
     struct plan *plan = arena_new_of(a, struct plan);
-    struct model *state = model_clone(spec.state);
+    struct model *state = replay_state(a, r, observed, spec.state);
     *plan = *observed;
     *ret = (struct rest){.plan = plan, .notes = val_list_new(a)};
-    for (const struct part *p = spec.rb->parts; p && p < spec.rb->parts + spec.rb->nparts; p++)
-        if (p->cluster && val_get(plan->before, p->name))
-            model_set(state, p->name, cluster_refresh(p->cluster, val_get(plan->before, p->name), map_get(r->state, p->name), a));
     spec.state = state;
     replay_prepare(a, r, observed, &spec);
     const struct evaluator ev = {.arena = a, .ld = spec.ld, .state = state, .site = spec.site, .run = spec.run};
@@ -270,7 +191,7 @@ bool rest_plan(struct arena *a, const char *id, const struct plan_spec *given, c
     if (last.state)
         model_free(last.state);
     set_up_again(a, r, ret->notes);
-    ret->scope = find_scope(a, r);
+    ret->scope = scope_of_rest(a, r);
     struct prediction *w = rollback_predict_begin(a, &spec, plan);
     rest_predict(w, &r->root);
     rollback_predict_end(w, &spec, plan);

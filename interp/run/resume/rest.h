@@ -24,13 +24,42 @@ struct rest {
  * observed: the result of prepare_bind. */
 bool rest_plan(struct arena *a, const char *id, const struct plan_spec *spec, const struct plan *observed, struct resume re,
                struct rest *ret, struct err *err);
+/* Returns a copy of the present state with the facts that only the run knows, such as a fence. The caller frees it. */
+struct model *replay_state(struct arena *a, const struct run *r, const struct plan *observed, const struct model *present);
 /* Makes a replayed run ready for a prediction: it gets the present inputs, and its masked secrets become unknown values.
  * spec->run gets the decisions that the journal has. */
 void replay_prepare(struct arena *a, struct run *r, const struct plan *observed, struct plan_spec *spec);
-/* Adds the step and all steps inside it to a scope. */
-void scope_add(struct arena *a, const struct step *st, const char *use, struct val *scope);
+
+/* ---- scope.c ---- */
+
+/* Returns the scope (see comparison_spec) of a run to which EV_RESUMED was applied. */
+const struct val *scope_of_rest(struct arena *a, const struct run *r);
+const struct val *scope_of_rollback(struct arena *a, const struct plan *rollback);
+
+struct step_left {
+    const struct step *step;
+    const char *use;
+};
+
+struct steps_left {
+    struct step_left *items;
+    size_t n, cap;
+};
+
+/* Returns each step that can still run, whatever its condition, with its rescue and undo steps. A guard must ask this function,
+ * because the lines of a plan have only what is predicted. scope: NULL before a run. */
+struct steps_left scope_steps(struct arena *a, const struct runbook *rb, const struct val *scope);
 /* Whether a loss can still begin, also through --retry. Ignores cleanup, and steps that may have run already. */
 bool run_has_loss_left(const struct run *r);
+
+/* ---- unsent.c ---- */
+
+/* Whether the last attempt has failed before its command started. */
+bool item_has_failed_unsent(const struct item *it);
+/* Whether an interrupt has ended the only attempt before its first change. */
+bool item_was_interrupted_unsent(const struct item *it);
+/* Returns path → item for the unfinished groups that change a member, and in which no step has sent a change. */
+struct map *run_unsent_groups(struct arena *a, const struct run *r);
 
 /* ---- passed.c ---- */
 
@@ -55,6 +84,8 @@ struct origin passed_check_origin(const struct passed_check *c);
 const char *passed_check_key(struct arena *a, const struct passed_check *c);
 /* Returns the sentence for a check that only warns. */
 const char *passed_check_warning(const struct evaluator *ev, const struct passed_check *c, struct evaluated now);
+/* The same for a precondition of the main runbook. */
+const char *runbook_check_warning(struct arena *a, const struct plan_check *now);
 const char *passed_check_title(const struct evaluator *ev, const struct passed_check *c);
 /* Returns the call that repeats a step with `until` once, without its callbacks. `with` is NULL if an input is missing. */
 struct act_call passed_check_call(const struct evaluator *ev, const struct passed_check *c);

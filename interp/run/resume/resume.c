@@ -128,6 +128,8 @@ static void again(struct live *l, const char *why) {
 
 void resume_unstarted(struct live *l, const char *why) {
     record_unknown(l, why);
+    if (l->item->fan->step->kind == STEP_COMMAND) /* its receipt is the proof */
+        change_record_unsent(l);
     repeat_or_leave(l, why, true);
 }
 
@@ -272,7 +274,7 @@ static void go_on(struct live *l) {
         catch_up(x); /* catch_up is repeated at most once for each nesting level of runbooks */
         return;
     }
-    recheck_preconditions(x, true);
+    recheck_preconditions(x, RECHECK_RESUME);
     guards_resume(x);
     run_look_at_all(x->run);
     for (struct map_iter i = map_iter(x->run->items); map_next(&i);) {
@@ -308,6 +310,7 @@ bool resume_start(struct exec *x) {
     const struct val *choices = fold(x) ? resume_choices(x->arena, x->run, &named, x->err) : NULL;
     if (!choices)
         return false;
+    const bool begins_rollback = re->undo && !x->run->undoing;
     const struct outdated outdated = fault_judge_resume(x);
     x->recorded = (int64_t)re->n;
     resumed(x, choices);
@@ -319,6 +322,8 @@ bool resume_start(struct exec *x) {
     unmask_begin(x);
     observed_then(x);
     observed_now(x);
+    if (begins_rollback)
+        change_forget_unsent_groups(x);
     fault_watch_resume(x, outdated);
     evidence_note_break(x, true);
     (void)unmask_given(x, false);

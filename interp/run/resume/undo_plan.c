@@ -3,6 +3,7 @@
 #include "run/engine_internal.h"
 #include "run/events/fold.h"
 #include "run/resume/rest.h"
+#include "steps/change.h"
 
 #include <string.h>
 
@@ -12,7 +13,7 @@
 /* A step that has begun, with the positions of its records. */
 struct begun {
     size_t first, last;
-    bool has_succeeded;
+    bool has_succeeded, is_unsent;
     const char *title;
     const struct val *discards;
 };
@@ -55,6 +56,17 @@ static void note_event(struct planner *p, const struct event *e, size_t position
     }
     if (b && e->type == EV_ENDED && !run_item(p->run, e->path)->undoing && !run_item(p->run, e->path)->rescuing)
         b->has_succeeded |= outcome_of(val_get_str(e->data, "outcome", NULL)) == OUT_OK;
+}
+
+/* The executor does the same to the state when the rollback begins. */
+static void forget_unsent(struct planner *p, struct model *state) {
+    const struct map *groups = run_unsent_groups(p->arena, p->run);
+    for (struct map_iter i = map_iter(p->begun); map_next(&i);) {
+        const struct item *it = run_item(p->run, i.key);
+        ((struct begun *)i.value)->is_unsent = map_get(groups, i.key) || item_was_interrupted_unsent(it);
+        if (map_get(groups, i.key) && !p->run->undoing)
+            (void)change_apply(p->arena, state, it->fan->step, it->change, CHANGE_UNSENT);
+    }
 }
 
 /* ---- steps that have not ended ---- */
@@ -271,7 +283,7 @@ static void find_losses(struct planner *p) {
     for (struct map_iter i = map_iter(p->begun); map_next(&i);) {
         const struct item *it = run_item(p->run, i.key);
         const struct begun *b = i.value;
-        if (!has_lost_data(p, it, b))
+        if (b->is_unsent || !has_lost_data(p, it, b))
             continue;
         struct past_loss *loss = arena_push(p->arena, all->losses, all->nlosses, p->losses_cap);
         *loss = (struct past_loss){.path = it->path, .destroys = describe_loss(p, it, b), .is_certain = b->has_succeeded};
@@ -321,7 +333,7 @@ static const struct val *find_stays(const struct planner *p) {
     for (struct map_iter i = map_iter(p->begun); map_next(&i);) {
         const struct item *it = run_item(p->run, i.key);
         const struct begun *b = i.value;
-        if (!step_may_change(it->fan->step) || is_taken_back(it) || (it->fan->step->nundo && !b->has_succeeded))
+        if (b->is_unsent || !step_may_change(it->fan->step) || is_taken_back(it) || (it->fan->step->nundo && !b->has_succeeded))
             continue;
         struct val *stay = val_map_new(a);
         val_map_set_text(a, stay, "title", find_title(p, it));
@@ -344,6 +356,9 @@ const struct rollback *undo_plan(struct arena *a, const char *id, const struct p
             return NULL;
         note_event(&p, events[i], i);
     }
+    struct model *state = replay_state(a, r, observed, spec.state);
+    spec.state = state;
+    forget_unsent(&p, state);
     *plan = *observed;
     p.rollback = arena_new_of(a, struct rollback);
     *p.rollback = (struct rollback){.run_id = id, .plan = plan};
@@ -358,6 +373,7 @@ const struct rollback *undo_plan(struct arena *a, const char *id, const struct p
     p.prediction = rollback_predict_begin(a, &spec, plan);
     add_sections(&p);
     rollback_predict_end(p.prediction, &spec, plan);
+    model_free(state);
     find_losses(&p);
     find_losses_ahead(&p);
     p.rollback->stays = find_stays(&p);

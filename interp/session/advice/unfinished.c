@@ -2,6 +2,7 @@
 
 #include "base/clock.h"
 #include "runbook/site/system.h"
+#include "runbook/typed_paths.h"
 #include "session/advice/remaining.h"
 #include "session/locks/lock.h"
 #include "store/walk.h"
@@ -107,7 +108,8 @@ static bool is_over(struct app *c, struct run_walk *w, const struct store_owner 
     return !*ret_by && (is_old || unfinished_is_abandoned(c, w->run->id, last->at));
 }
 
-static struct unfinished describe(struct app *c, struct run_walk *w) {
+/* names_any: also a run that cannot continue, unless its rescue steps have put everything back. */
+static struct unfinished describe(struct app *c, struct run_walk *w, bool names_any) {
     struct arena *a = c->arena;
     const struct store_owner *by;
     if (is_over(c, w, &by))
@@ -137,6 +139,10 @@ static struct unfinished describe(struct app *c, struct run_walk *w) {
         what = arena_printf(a, "has failed in the step %s. To continue it, after you have removed the cause",
                             val_get_str(last->data, "step", "?"));
         u.command = suggest(a, "resume", u.id, "--retry");
+    } else if (names_any && made.has_changed && !(made.run && run_is_reverted(made.run))) {
+        u.state = "ended";
+        what = "has ended before its last step. To see what it has changed";
+        u.command = suggest(a, "show", u.id, NULL);
     } else {
         return (struct unfinished){0};
     }
@@ -161,7 +167,7 @@ static void search_main(struct app *c, struct search *s, struct run_walk *w, con
     s->is_main_known |= !cluster && map_count(s->repaired);
     if (s->is_main_known || (cluster && map_get(s->repaired, cluster)))
         return;
-    s->main = describe(c, w);
+    s->main = describe(c, w, false);
     const struct runbook *rb = s->main.id ? NULL : runbook_then(c, event_of(c->arena, w->run->summary));
     if (rb && rb->routine)
         return;
@@ -185,19 +191,25 @@ static void search_run(struct app *c, struct search *s, struct run_walk *w) {
         search_main(c, s, w, cluster);
         return;
     }
-    const struct unfinished u = describe(c, w);
+    const struct unfinished u = describe(c, w, false);
     if (u.id)
         *arena_push(c->arena, s->named, s->nnamed, s->cap) = u;
 }
 
 /* The first records are large. They only matter down to the oldest run that is not over, and usually there is none. */
+static bool find_oldest(struct app *c, struct store *store, const char **ret_id, struct err *err) {
+    struct run_walk lasts = {.store = store, .ends = ENDS_LAST, .err = err};
+    *ret_id = NULL;
+    for (const struct store_owner *by; run_walk_next(&lasts);)
+        *ret_id = is_over(c, &lasts, &by) ? *ret_id : arena_strdup(c->arena, lasts.run->id);
+    return run_walk_end(&lasts);
+}
+
 static bool find_all(struct app *c, struct store *store, struct unfinished *ret, struct err *err) {
     struct search s = {.replaced = map_new(c->arena), .repaired = map_new(c->arena)};
-    struct run_walk lasts = {.store = store, .ends = ENDS_LAST, .err = err}, w = {.store = store, .ends = ENDS_BOTH, .err = err};
-    const char *oldest = NULL;
-    for (const struct store_owner *by; run_walk_next(&lasts);)
-        oldest = is_over(c, &lasts, &by) ? oldest : arena_strdup(c->arena, lasts.run->id);
-    if (!run_walk_end(&lasts))
+    struct run_walk w = {.store = store, .ends = ENDS_BOTH, .err = err};
+    const char *oldest;
+    if (!find_oldest(c, store, &oldest, err))
         return false;
     for (bool is_done = !oldest; !is_done && run_walk_next(&w); is_done = !strcmp(w.run->id, oldest))
         search_run(c, &s, &w);
@@ -215,6 +227,54 @@ static bool find_all(struct app *c, struct store *store, struct unfinished *ret,
     ret->others = s.named;
     ret->nothers = n;
     return run_walk_end(&w);
+}
+
+static const char *base_name(const char *path) {
+    return strrchr(path, '/') ? strrchr(path, '/') + 1 : path;
+}
+
+/* A copied file can have the same name under `runbook`. Without a site file, the runbooks of all folders share one journal. */
+static bool is_run_of(struct app *c, const struct event *first, const struct runbook *rb) {
+    const char *cluster = runbook_recorded_cluster(rb);
+    return run_is_of_site(c, first) && !strcmp(val_get_str(first->data, "runbook", ""), rb->name) &&
+           !strcmp(base_name(val_get_str(first->data, "file", "")), base_name(rb->src->name)) &&
+           !strcmp(val_get_str(first->data, "cluster", ""), cluster ? cluster : "") &&
+           (c->site_text || !strcmp(val_get_str(first->data, "folder", ""), typed_folder()));
+}
+
+size_t unfinished_of_runbook(struct app *c, const struct runbook *rb, struct unfinished *ret, size_t most) {
+    struct store *store = c->world ? NULL : journal_if_readable(c, NULL);
+    struct run_walk w = {.store = store, .ends = ENDS_BOTH, .err = err_new(c->arena)};
+    const char *oldest;
+    size_t n = 0;
+    if (!store)
+        return 0;
+    for (bool is_done = !find_oldest(c, store, &oldest, w.err) || !oldest; !is_done && n < most && run_walk_next(&w);) {
+        const struct event *last = event_of(w.arena, w.run->last);
+        is_done = !strcmp(w.run->id, oldest);
+        if (!last || !is_run_of(c, event_of(w.arena, w.run->summary), rb))
+            continue;
+        is_done |= run_is_finished(last) && outcome_of(val_get_str(last->data, "outcome", NULL)) == OUT_OK;
+        ret[n] = describe(c, &w, true);
+        n += ret[n].id != NULL;
+    }
+    (void)run_walk_end(&w);
+    store->ops->close(store);
+    return n;
+}
+
+const char *unfinished_state(struct app *c, const char *id) {
+    struct store *store = journal_if_readable(c, NULL);
+    struct run_walk w = {.store = store, .ends = ENDS_BOTH, .err = err_new(c->arena)};
+    bool is_found = false;
+    if (!store)
+        return NULL;
+    while (!is_found && run_walk_next(&w))
+        is_found = !strcmp(w.run->id, id) && run_is_of_site(c, event_of(w.arena, w.run->summary));
+    const char *state = is_found ? describe(c, &w, true).state : NULL;
+    (void)run_walk_end(&w);
+    store->ops->close(store);
+    return state;
 }
 
 static bool has_run(const struct unfinished *u, const char *id) {

@@ -3,8 +3,6 @@
 #include "docker/endpoint.h"
 #include "io/process.h"
 #include "io/ssh/settings.h"
-#include "plan/record/record.h"
-#include "value/yaml.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -175,19 +173,4 @@ bool machines_compare(const struct val *then, const struct val *now, struct buf 
         }
     }
     return out->len > len;
-}
-
-const struct val *targets_find(struct app *c) {
-    const struct source *src = files_read(c->files, "interp/session/checks/targets.yaml", err_new(c->arena));
-    const struct val *names = NULL;
-    struct val *targets = val_map_new(c->arena);
-    if (src)
-        (void)yaml_parse(c->arena, src, NULL, &names, err_new(c->arena));
-    for (size_t i = 0; i < val_len(names); i++)
-        for (size_t k = 0; k < val_len(names->map.pairs[i].val); k++) {
-            const char *name = val_cstr(val_at(names->map.pairs[i].val, k)), *value = getenv(name);
-            if (value && *value)
-                val_map_set(c->arena, targets, name, record_digest(c->arena, val_str(c->arena, value)));
-        }
-    return targets;
 }

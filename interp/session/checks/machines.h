@@ -13,7 +13,4 @@ const struct val *machines_update(struct arena *a, const struct val *old, const 
 /* Appends a line for each node that leads to another machine. Returns whether there is such a node. */
 bool machines_compare(const struct val *then, const struct val *now, struct buf *out);
 
-/* Returns name → digest for each variable of targets.yaml that is set. */
-const struct val *targets_find(struct app *c);
-
 #endif

@@ -54,7 +54,7 @@ static int ask_all(struct app *c, const char *word, const struct plan *p, struct
 
 static int plan_again(struct app *c, const char *word, struct prepared *p, bool *ret_differs) {
     struct prepared now;
-    if (!attest_observed(c, p->rb, p->state) || !prepare_attested(c, p, &now))
+    if (!attest_observed(c, p->rb, p->state) || !prepare_with_state(c, p, p->plan->before, &now))
         return EXIT_INVALID;
     *ret_differs = !val_equal(p->plan->inputs, now.plan->inputs) || plans_compare(c, p, &now, NULL).n;
     prepared_free(p);

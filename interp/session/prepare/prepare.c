@@ -125,6 +125,8 @@ static bool explore_whole(struct app *c, const struct prepare_spec *spec, struct
                                                "reach %s. Make sure that no other operator repairs this cluster.%s%s",
                                             names_text(a, silent), vetted->lock_warning ? " " : "",
                                             vetted->lock_warning ? vetted->lock_warning : "");
+    if (vetted->warnings)
+        val_map_set_all(a, vetted->warnings, c->earlier_runs);
     p->plan = vetted;
     sandbox_many_states(spec->ld->sandbox); /* only the exploration and the search for runbooks evaluate many states */
     const bool explored = prepare_explore(a, spec, p, &p->explored, c->err);
@@ -209,7 +211,7 @@ static bool prepare_whole(struct app *c, struct prepare_spec *spec, struct prepa
     if (!plan_observed(c->arena, spec, p, c->err))
         return false;
     if (!attest_known(c, p->rb, p->state, p->plan, NULL) || !step_files_required(c, p->plan) ||
-        !check_typed_paths(c, p->plan)) {
+        !check_typed_paths(c, p->plan) || !saved_targets(c, p->plan)) {
         model_free(p->state);
         return false;
     }
@@ -254,9 +256,9 @@ bool prepare_again(struct app *c, const struct prepared *p, bool *ret_same, stru
     return *ret_same || explore_whole(c, &spec, ret);
 }
 
-bool prepare_attested(struct app *c, const struct prepared *p, struct prepared *ret) {
+bool prepare_with_state(struct app *c, const struct prepared *p, const struct val *observed, struct prepared *ret) {
     struct prepare_spec spec = {.ld = &c->loader, .runner = c->runner, .rb = p->rb, .given = p->given, .site = c->site_val,
-                                .run = c->run_val, .observed = p->plan->before, .shells = c->task_world.shells};
+                                .run = c->run_val, .observed = observed, .shells = c->task_world.shells};
     return explore_options(c, &spec.limits, &spec.accepted) && prepare_plan(c->arena, &spec, ret, c->err) &&
            explore_whole(c, &spec, ret);
 }

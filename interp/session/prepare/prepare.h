@@ -95,7 +95,7 @@ bool prepare(struct app *c, const char *name, struct prepared *ret);
  * plan. */
 bool prepare_again(struct app *c, const struct prepared *p, bool *ret_same, struct prepared *ret);
 
-/* Makes the plan again for the same observed state, after run.attested or run.discarded has changed. */
-bool prepare_attested(struct app *c, const struct prepared *p, struct prepared *ret);
+/* Makes the plan again without probes, for example after run.attested has changed. observed: part → value. */
+bool prepare_with_state(struct app *c, const struct prepared *p, const struct val *observed, struct prepared *ret);
 
 #endif

@@ -19,8 +19,10 @@ static const char *step_risk(struct arena *a, const struct step *st) {
     const char *destroys = st->def ? val_get_str(st->def->decl, "destroys", NULL) : NULL;
     if (destroys)
         return arena_printf(a, "destroys %s", destroys);
-    if (st->destroys)
+    if (st->destroys && tmpl_is_const(st->destroys))
         return arena_printf(a, "destroys %s", val_cstr(tmpl_source(st->destroys)));
+    if (st->destroys)
+        return "destroys data that only the run can name";
     if (st->kind == STEP_COMMAND)
         return "runs a command that could destroy data";
     return st->approve ? "needs an approval" : NULL;
@@ -44,7 +46,9 @@ static const char *nested_risk(struct arena *a, const struct step *st) {
 static const char *line_risk(struct arena *a, const struct plan_line *l) {
     if (l->will == WILL_ELSE || l->arrival)
         return nested_risk(a, l->step);
-    return l->will == WILL_RUN || l->will == WILL_MAYBE ? step_risk(a, l->step) : NULL;
+    if (l->will != WILL_RUN && l->will != WILL_MAYBE)
+        return NULL;
+    return l->step->destroys && l->destroys ? arena_printf(a, "destroys %s", l->destroys) : step_risk(a, l->step);
 }
 
 /* Appends a line for each loss, command, approval and attestation that only the new plan has. */
@@ -128,6 +132,48 @@ static int check_new_plan(struct app *c, const char *word, const struct prepared
     return status || !differ ? status : approve(c, word, then, now, e, ret_waited);
 }
 
+/* ---- values that change by themselves ---- */
+
+/* Whether the plan says of each different step, or of a step around it, that the run reads its values again. */
+static bool are_read_again(struct arena *a, const struct plan *p, struct differences all) {
+    struct map *marked = map_new(a);
+    for (const struct plan_line *l = p->lines; l && l < p->lines + p->nlines; l++)
+        if (l->reread)
+            map_put(marked, l->path, marked);
+    for (size_t i = 0; i < all.n; i++) {
+        const char *path = all.items[i].path;
+        bool is_marked = map_get(marked, path);
+        for (const char *end = path; !is_marked && (end = strpbrk(end + 1, ".["));)
+            is_marked = map_get(marked, arena_strndup(a, path, (size_t)(end - path)));
+        if (!is_marked)
+            return false;
+    }
+    return all.n > 0;
+}
+
+/* If only such readings explain the differences, *now gets the values that the operator has seen. So a step with a loss
+ * compares its values with these. Returns false after an error. */
+static bool keep_shown_readings(struct app *c, const struct prepared *then, struct prepared *now) {
+    struct arena *a = c->arena;
+    if (c->saved || now->plan->refused || !are_read_again(a, then->plan, plans_compare(c, then, now, NULL)))
+        return true;
+    const struct val *state = now->plan->before;
+    for (const struct part *part = then->rb->parts; part < then->rb->parts + then->rb->nparts; part++)
+        if (part->reading && val_get(then->plan->before, part->name))
+            state = val_map_with(a, state, part->name, val_get(then->plan->before, part->name));
+    struct prepared shown;
+    if (!prepare_with_state(c, then, state, &shown))
+        return false;
+    if (shown.plan->refused || plans_compare(c, then, &shown, NULL).n) {
+        prepared_free(&shown);
+        return true;
+    }
+    val_map_set_all(a, shown.plan->warnings, now->plan->warnings);
+    prepared_free(now);
+    *now = shown;
+    return true;
+}
+
 int replan(struct app *c, const char *word, struct prepared *p, struct execution *e) {
     for (bool waited = true; waited;) {
         struct prepared now;
@@ -136,6 +182,8 @@ int replan(struct app *c, const char *word, struct prepared *p, struct execution
         if (!prepare_again(c, p, &same, &now))
             return c->interrupted ? interrupted_before(c) : EXIT_INVALID;
         int status = c->interrupted ? interrupted_before(c) : round_confirm_fault(c, &now, e);
+        if (!status && !same && !keep_shown_readings(c, p, &now))
+            status = EXIT_INVALID;
         if (!status && !same)
             status = check_new_plan(c, word, p, &now, e, &waited);
         if (status || same) {

@@ -3,6 +3,7 @@
 #include "base/sha256.h"
 #include "runbook/script.h"
 #include "runbook/site/system.h"
+#include "session/checks/targets.h"
 #include "session/git/ask.h"
 #include "session/git/git.h"
 #include "session/git/step_files.h"
@@ -298,6 +299,16 @@ bool saved_sources(struct app *c, const struct runbook *rb) {
     return c->err->nerrors == errors;
 }
 
+bool saved_targets(struct app *c, const struct plan *p) {
+    const struct val *phrases = targets_compare(c, c->saved ? val_get(c->saved->doc, "targets") : NULL, p, NULL);
+    for (size_t i = 0; i < val_len(phrases); i++) {
+        struct diag *d = err_add(c->err, mark_none(), "plan-stale", "%s when the plan %s was made, so its local commands can act "
+                                 "elsewhere. Nothing was changed", val_cstr(val_at(phrases, i)), c->saved->id);
+        diag_hint(c->err, d, "set this variable as it was, or make a new plan: quorate plan RUNBOOK --out FILE");
+    }
+    return !val_len(phrases);
+}
+
 /* ---- writing ---- */
 
 bool saved_writable(struct app *c) {
@@ -418,6 +429,8 @@ static const struct val *plan_doc(struct app *c, const struct prepared *p, const
         val_map_set(c->arena, m, "limit", p->plan->limit);
     val_map_set_text(c->arena, m, "cluster", runbook_recorded_cluster(p->rb));
     put_step_files(c, m, p->plan);
+    if (!c->world)
+        val_map_set(c->arena, m, "targets", targets_find(c));
     val_map_set(c->arena, m, "accepted", words_val(c->arena, &c->opt.accept_risk));
     struct val *explored = val_map_new(c->arena);
     val_map_set_text(c->arena, explored, "events", c->opt.events);

@@ -18,6 +18,8 @@ bool saved_begin(struct app *c);
  * plan-stale). Call this function before probing. rb: NULL if the runbook could not be read. For a missing runbook, the error also names the folder
  * where the plan was made. Without a saved plan, only checks that rb is not NULL. */
 bool saved_sources(struct app *c, const struct runbook *rb);
+/* Likewise for the variables of targets.h. */
+bool saved_targets(struct app *c, const struct plan *p);
 /* Returns EXIT_MOVED, and prints the differences, if there is a saved plan and the new plan differs from it. Otherwise 0. */
 int saved_moved(struct app *c, const struct prepared *p);
 /* Works like saved_moved, but compares the new plan with an earlier plan of this process. */

@@ -16,6 +16,7 @@ local function set_pending(c, with, value)
       local pending = copy(m.pending or {})
       pending[key] = value
       m.pending = next(pending) ~= nil and pending or nil
+      m.tried_before = m.pending and m.tried_before
     end
   end
 end
@@ -132,6 +133,10 @@ function stages.begin(c, with)
       #checks.remaining(c, with.stops) >= members.needed(c) or nil
   end
   note_beginning(c, with)
+  for _, key in ipairs(step_keys) do
+    local m = with[key] and c.members[with[key]]
+    if m then m.tried_before = m.pending and copy(m.pending) end
+  end
   if with.promotes then memory.begin_promotion(c, with.promotes, checks.is_switchover(c, with)) end
   set_pending(c, with, "running")
 end
@@ -174,18 +179,30 @@ function stages.ok(c, with)
   stages.unfenced(c, with)
 end
 
--- The promotion of a fenced member lifts the fence, and can still start the member.
+local function select_pending(c, with)
+  local pending = {}
+  for _, key in ipairs(step_keys) do
+    local m = with[key] and c.members[with[key]]
+    pending[key] = m and members.was_tried(m, key) and with[key] or nil
+  end
+  return pending
+end
+
+-- The promotion of a fenced member lifts the fence, and can still start the member. After `unsent`, nothing is left to fail.
 function stages.failed(c, with)
+  with = select_pending(c, with)
   if with.promotes then c.members[with.promotes].fenced = nil end
   set_pending(c, with, "failed")
 end
 
+-- A command that was never sent leaves no fact. Those of an earlier attempt stay.
 function stages.unsent(c, with)
-  local m = with.promotes and c.members[with.promotes]
-  set_pending(c, with, "failed")
-  if m and memory.cancel_promotion(m) then
-    set_pending(c, { promotes = with.promotes }, nil)
-    m.began_with = nil
+  for key, name in pairs(select_pending(c, with)) do
+    local m = c.members[name]
+    local is_first = not (m.tried_before and m.tried_before[key]) and (key ~= "promotes" or memory.cancel_promotion(m))
+    set_pending(c, { [key] = name }, not is_first and "failed" or nil)
+    if is_first and (key == "promotes" or key == "joins") then m.began_with = nil end
+    if is_first and key == "stops" then m.may_lead, m.keeps_leader, m.restart = nil, nil, nil end
   end
 end
 

@@ -228,6 +228,7 @@ local member = { type = "map", keys = {
   fenced = { type = "boolean", description = "true: this run has fenced the member" },
   voter = { type = "boolean", description = "false: this run has promoted another member, and this one has not joined" },
   pending = { type = "map", description = "the steps for this member that have not succeeded yet: KEY → running or failed" },
+  tried_before = { type = "map", description = "`pending` before the last step for this member began" },
   began_with = { type = "map", description = "the role and the data before a promotion or join that has not succeeded yet" },
   promoted_at = { description = "only in runs of 0.3.0: the position of `began_with`" },
   restart = { type = "map", description = "a restart that has not succeeded yet: the earlier `started`, and `is_seen`" },

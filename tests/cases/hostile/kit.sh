@@ -11,6 +11,7 @@ book() { # ALLOW FORM: the permissions that the runbook requests, and the keys o
 }
 
 go() {
+    rm -rf j.db* # otherwise the run would name the earlier ones
     quorate run r --yes --store sqlite:j.db --color never >out 2>&1
     local status=$?
     grep -E 'FAILED|unknown|\||error|note|= |refused|^ *:' out | sed -E 's/^[0-9:]{8}  //; s/ +\([0-9.]+m?s\)$//; s/  +/ /g'

@@ -1,0 +1,110 @@
+/* No typed value is overruled in silence. An option that only repeats what the run has stays accepted. */
+#include "cmd/resume/resume.h"
+
+#include "base/clock.h"
+#include "plan/saved.h"
+#include "run/events/fold.h"
+#include "run/step_name.h"
+#include "runbook/typed_paths.h"
+#include "session/secrets/credentials.h"
+#include "value/redacted.h"
+#include "value/suggest.h"
+
+#include <string.h>
+
+/* An invalid value counts as another one. */
+static bool is_same_value(struct app *c, const struct input *in, const struct val *typed, const struct val *recorded) {
+    const struct val *value = typed;
+    if (val_is_null(typed) || val_is_null(recorded))
+        return val_is_null(typed) && val_is_null(recorded);
+    if (!input_convert(c->arena, in, c->site, typed, mark_none(), &value, err_new(c->arena)))
+        return val_equal(val_as_text(c->arena, typed), val_as_text(c->arena, recorded)); /* its node can have left the site */
+    if (!strcmp(in->type, "duration"))
+        return duration_or(val_cstr(value), -1) == duration_or(val_cstr(recorded), -2);
+    return val_equal(redacted(c->arena, value), recorded);
+}
+
+static void advise_new_run(struct app *c, const struct taken *t, struct diag *d) {
+    const char *asked = val_get_str(t->first, "asked", t->rb->name);
+    diag_hint(c->err, d, "leave out this option to %s", t->undo ? "roll back with the value of the run" : "keep the old value");
+    if (t->undo)
+        return;
+    bool has_undo = false;
+    for (struct map_iter i = map_iter(t->run->items); map_next(&i);)
+        has_undo |= run_can_undo(t->run, i.value) || run_half_done(t->run, i.value);
+    diag_note(c->err, d, "for the new value, first %s: %s", has_undo ? "roll this run back" : "give up this run",
+              suggest(c->arena, has_undo ? "undo" : "unlock", t->id, NULL));
+    diag_note(c->err, d, "then begin anew, with all inputs: %s",
+              suggest(c->arena, "run", strcmp(asked, "-") ? asked : "RUNBOOK", NULL));
+}
+
+static void check_input(struct app *c, const struct taken *t, const struct input *in, const struct val *typed) {
+    const struct val *recorded = val_get(val_get(t->first, "inputs"), in->name);
+    const bool is_read_again = !recorded || input_is_secret(in) || (t->events[0]->masked && is_masked(recorded));
+    if (is_read_again || is_same_value(c, in, typed, recorded))
+        return;
+    advise_new_run(c, t, err_add(c->err, mark_none(), "usage", "a run keeps its inputs, so nothing was changed. In the run %s, "
+                                 "'%s' %s%s", t->id, in->name, val_is_null(recorded) ? "has no value" : "is ",
+                                 val_is_null(recorded) ? "" : saved_value_text(c->arena, recorded)));
+}
+
+bool resume_check_inputs(struct app *c, const struct taken *t, const struct val *given) {
+    const struct val *typed = val_get(c->given_names, t->rb->name), *of_site = val_get(c->site->inputs, t->rb->name);
+    const char **names = arena_array(c->arena, const char *, t->rb->ninputs + 1);
+    const size_t errors = c->err->nerrors;
+    for (size_t i = 0; i < t->rb->ninputs; i++) {
+        names[i] = t->rb->inputs[i].name;
+        if (names_has(typed, names[i]))
+            check_input(c, t, &t->rb->inputs[i], val_get(given, names[i]));
+    }
+    for (size_t i = 0; i < val_len(given); i++) {
+        const struct val_pair *p = &given->map.pairs[i];
+        const bool was_input = val_get(val_get(t->first, "inputs"), p->key) != NULL;
+        if (!input_named(t->rb, p->key) && !was_input && p->val != val_get(of_site, p->key))
+            diag_accepted(c->err, err_add(c->err, p->mark, "unknown-input", "the runbook %s has no input '%s'", t->rb->name,
+                                          p->key), p->key, names, t->rb->ninputs);
+    }
+    return c->err->nerrors == errors;
+}
+
+/* The name of a loop also means its later items, which still take the answer. */
+static void check_answer(struct app *c, const struct taken *t, const struct val *scope, const char *name, const char *value) {
+    for (struct map_iter i = map_iter(t->run->items); map_next(&i);) {
+        const struct item *it = i.value;
+        const struct step *st = it->fan ? it->fan->step : NULL;
+        if (!st || !st->prompt || st->secret || !it->answer || it->outcome != OUT_OK || !step_name_means(t->rb, name, it->path))
+            continue;
+        const char *use = path_use(c->arena, it->path);
+        const bool can_ask_again = val_get(scope, use) && !(strchr(name, '[') && !strcmp(name, it->path));
+        const struct val *typed = val_str(c->arena, value);
+        if (can_ask_again || is_same_value(c, st->prompt, typed, it->answer) ||
+            is_same_value(c, st->prompt, anchor_typed_paths(c->arena, st->in, st->prompt, typed), it->answer))
+            continue;
+        advise_new_run(c, t, err_add(c->err, mark_none(), "usage", "a run keeps its answers, so nothing was changed. In the run "
+                                     "%s, '%s' has the answer %s", t->id, it->path, saved_value_text(c->arena, it->answer)));
+        return;
+    }
+}
+
+bool resume_check_answers(struct app *c, const struct taken *t, const struct val *scope) {
+    const size_t errors = c->err->nerrors;
+    for (size_t i = 0; !c->drill && i < c->opt.answer.n; i++) { /* a drill gives the same answers to each of its commands */
+        const char *word = c->opt.answer.items[i], *equals = step_name_find(word, '=');
+        if (*equals)
+            check_answer(c, t, scope, arena_strndup(c->arena, word, (size_t)(equals - word)), equals + 1);
+    }
+    return c->err->nerrors == errors;
+}
+
+bool resume_check_options(struct app *c, const struct taken *t) {
+    for (size_t i = 0; i < c->opt.done.n; i++)
+        if (words_has(&c->opt.skip, c->opt.done.items[i])) {
+            err_add(c->err, mark_none(), "usage", "--done and --skip both name '%s'. Choose one", c->opt.done.items[i]);
+            return false;
+        }
+    if (t->undo || !c->opt.skip.n == !c->opt.because)
+        return true;
+    err_add(c->err, mark_none(), "usage", c->opt.skip.n ? "--skip needs a reason for the journal: --because WHY"
+                                                         : "--because can only be used with --skip");
+    return false;
+}

@@ -1,0 +1,42 @@
+/* Finds the steps that have a record of their start, but have certainly sent no command. */
+#include "run/resume/rest.h"
+
+#include "steps/rules.h"
+
+#include <string.h>
+
+/* An interrupt can end an act before it has sent a change. `failure` names the stage that has prevented the start of a command.
+ * With `until`, an earlier try may have started. */
+bool item_has_failed_unsent(const struct item *it) {
+    const struct step *st = it->fan->step;
+    const bool has_not_started = st->kind == STEP_COMMAND && it->outcome == OUT_FAILED && val_get(it->outputs, "failure");
+    return step_is_act(st) && !st->until && (it->outcome == OUT_SKIPPED || has_not_started);
+}
+
+bool item_was_interrupted_unsent(const struct item *it) {
+    return it->attempt == 1 && it->status == ITEM_NEW && it->cause && !strcmp(it->cause, "interrupted") && !it->fan->step->until;
+}
+
+/* A person may have done a manual step without a word. */
+static bool may_have_sent(const struct item *it) {
+    if (it->fan->step->kind == STEP_ASK)
+        return !it->fan->step->prompt && it->question;
+    const bool is_unsent = item_was_interrupted_unsent(it) || (it->attempt == 1 && item_has_failed_unsent(it));
+    return it->attempt && item_is_change(it) && !is_unsent;
+}
+
+struct map *run_unsent_groups(struct arena *a, const struct run *r) {
+    struct map *sent = map_new(a), *unsent = map_new(a);
+    for (struct map_iter i = map_iter(r->items); map_next(&i);) {
+        const struct item *it = i.value;
+        for (const struct item *around = it; it->fan && may_have_sent(it) && around->fan; around = around->fan->owner)
+            map_put(sent, around->path, sent);
+    }
+    for (struct map_iter i = map_iter(r->items); map_next(&i);) {
+        const struct item *it = i.value;
+        const bool is_first = it->attempt == 1 && !it->rescuing && !it->reentered;
+        if (it->change && it->nfans && it->outcome != OUT_OK && is_first && !map_get(sent, it->path))
+            map_put(unsent, it->path, i.value);
+    }
+    return unsent;
+}
