@@ -98,7 +98,7 @@ static int plan_and_execute(struct app *c) {
         const int status = app_report(c);
         return status ? status : EXIT_INVALID;
     }
-    if (!inject(c, &p, &injections) || !routine_replace_killed(c, &p)) {
+    if (!saved_targets(c, p.plan) || !inject(c, &p, &injections) || !routine_replace_killed(c, &p)) {
         prepared_free(&p);
         return app_report(c);
     }

@@ -4,6 +4,7 @@
 #include "base/clock.h"
 #include "plan/saved.h"
 #include "run/events/fold.h"
+#include "run/resume/rest.h"
 #include "run/step_name.h"
 #include "runbook/typed_paths.h"
 #include "session/secrets/credentials.h"
@@ -67,17 +68,26 @@ bool resume_check_inputs(struct app *c, const struct taken *t, const struct val 
     return c->err->nerrors == errors;
 }
 
-/* The name of a loop also means its later items, which still take the answer. */
+/* The name can also mean the later items of a loop, or the next use of a runbook. */
+static bool means_open_prompt(struct app *c, const struct taken *t, const struct val *scope, const char *name) {
+    const struct steps_left left = scope_steps(c->arena, t->rb, scope);
+    const struct item *exact = run_item(t->run, name);
+    for (size_t i = 0; !(exact && exact->status == ITEM_OVER && strchr(name, '[')) && i < left.n; i++)
+        if (left.items[i].step->prompt && step_name_means(t->rb, path_use(c->arena, name), left.items[i].use))
+            return true;
+    return false;
+}
+
 static void check_answer(struct app *c, const struct taken *t, const struct val *scope, const char *name, const char *value) {
+    if (means_open_prompt(c, t, scope, name))
+        return;
     for (struct map_iter i = map_iter(t->run->items); map_next(&i);) {
         const struct item *it = i.value;
         const struct step *st = it->fan ? it->fan->step : NULL;
         if (!st || !st->prompt || st->secret || !it->answer || it->outcome != OUT_OK || !step_name_means(t->rb, name, it->path))
             continue;
-        const char *use = path_use(c->arena, it->path);
-        const bool can_ask_again = val_get(scope, use) && !(strchr(name, '[') && !strcmp(name, it->path));
         const struct val *typed = val_str(c->arena, value);
-        if (can_ask_again || is_same_value(c, st->prompt, typed, it->answer) ||
+        if (is_same_value(c, st->prompt, typed, it->answer) ||
             is_same_value(c, st->prompt, anchor_typed_paths(c->arena, st->in, st->prompt, typed), it->answer))
             continue;
         advise_new_run(c, t, err_add(c->err, mark_none(), "usage", "a run keeps its answers, so nothing was changed. In the run "

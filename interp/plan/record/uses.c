@@ -101,7 +101,7 @@ const struct val *step_digest(struct arena *a, const struct step *st, enum step_
 
 static const char *const aspect_names[] = {[ASPECT_TEXT] = "text", [ASPECT_OPENING] = "opens", [ASPECT_GATE] = "gate", NULL};
 
-/* The other digests include the messages of checks, as those of release 0.8.0 do. Returns NULL if there is no message. */
+/* The other digests include the messages of checks, as those of release 0.8.0 do. Returns NULL without a check. */
 static const struct val *digest_bare_step(struct arena *a, const struct step *st) {
     const struct val *keys = text_keys(a, st, false), *bare = without_messages(a, keys);
     const bool has_checks = val_get(keys, "preconditions") || val_get(keys, "fail");

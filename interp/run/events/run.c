@@ -12,6 +12,7 @@ struct run *run_new(struct arena *a, const char *id, const struct runbook *rb) {
     *r = (struct run){.arena = a, .id = id, .rb = rb, .fans = map_new(a), .items = map_new(a), .state = map_new(a), .agenda.arena = a,
                       .step_checks = map_new(a), .trails = map_new(a), .receipt_places = map_new(a),
                       .ended_in_rollback = map_new(a), .begun_work = map_new(a), .undo_choices = val_map_new(a),
+                      .unsent_attempts = val_map_new(a),
                       .abandoned = map_new(a),
                       .first_state = map_new(a), .masked_step_vars = map_new(a), .masked_runbook_vars = map_new(a)};
     r->root = (struct item){.path = "", .rb = rb};
@@ -223,6 +224,8 @@ static bool on_started(struct run *r, const struct event *e, struct err *err) {
     struct item *it = run_item(r, e->path);
     EXPECT(it && it->fan && (it->status == ITEM_NEW || it->status == ITEM_RETRYING), "the step cannot start now");
     const struct step *st = it->fan->step;
+    if (!it->attempt && val_get(r->unsent_attempts, it->path)) /* a new item has replaced the one with this path */
+        val_map_set(r->arena, r->unsent_attempts, it->path, val_int(r->arena, 0));
     it->attempt = e->attempt;
     if (!it->started_at)
         it->started_at = e->at;
@@ -281,6 +284,9 @@ static bool on_ended(struct run *r, const struct event *e, struct err *err) {
     if (it->cause && !strcmp(it->cause, "prediction"))
         r->cause = it->cause;
     if (val_get_bool(e->data, "again", false)) {
+        if (it->cause && !strcmp(it->cause, "interrupted"))
+            val_map_set(r->arena, r->unsent_attempts, it->path,
+                        val_int(r->arena, val_get_int(r->unsent_attempts, it->path, 0) + 1));
         it->status = ITEM_NEW;
         it->outcome = OUT_NONE;
         it->orphan = it->denied = false;

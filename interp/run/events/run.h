@@ -85,6 +85,7 @@ struct run {
     struct item *undo_now;    /* the item whose undo steps are running, or NULL */
     struct item *undo_bad;    /* the item whose undo steps failed, or NULL. After this failure, quorate undoes no other item */
     struct map *begun_work;   /* path → enum half_done *, for the items with `undo` in which a change has begun */
+    struct val *unsent_attempts; /* path → the number of its attempts that have ended before their first change */
     struct val *undo_choices; /* path → {run, how}: whether the undo steps of a half-done item run */
     struct map *abandoned;    /* path → an item that cannot be undone any more, because a retry has replaced its setup */
     struct map *ended_in_rollback; /* the paths of the steps that have ended during a rollback, as keys */

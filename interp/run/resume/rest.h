@@ -56,8 +56,8 @@ bool run_has_loss_left(const struct run *r);
 
 /* Whether the last attempt has failed before its command started. */
 bool item_has_failed_unsent(const struct item *it);
-/* Whether an interrupt has ended the only attempt before its first change. */
-bool item_was_interrupted_unsent(const struct item *it);
+/* Whether the item has attempts, and none of them has sent a change. */
+bool item_is_unsent(const struct run *r, const struct item *it);
 /* Returns path → item for the unfinished groups that change a member, and in which no step has sent a change. */
 struct map *run_unsent_groups(struct arena *a, const struct run *r);
 

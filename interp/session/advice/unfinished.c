@@ -134,7 +134,7 @@ static struct unfinished describe(struct app *c, struct run_walk *w, bool names_
                          : "has not ended, but its process has died. To continue it";
         u.command = suggest(a, "resume", u.id, NULL);
         u.is_midway = age <= midway_ms && (made.has_changed || !has_ended); /* a dead process has left its lock */
-    } else if (made.can_retry && !run_is_reverted(made.run)) {
+    } else if (made.run ? made.can_retry && !run_is_reverted(made.run) : names_any && status == EXIT_STEP) {
         u.state = "failed";
         what = arena_printf(a, "has failed in the step %s. To continue it, after you have removed the cause",
                             val_get_str(last->data, "step", "?"));

@@ -24,21 +24,28 @@ const struct val *targets_find(struct app *c) {
     return targets;
 }
 
-static bool has_local_line(const struct plan *p, const struct step *st) {
-    for (const struct plan_line *l = p->lines; l && l < p->lines + p->nlines; l++)
+/* Whether an expression for `on` can give this machine. Without a line in the plan, only `item` and the shipped runbooks are
+ * taken to name nodes. */
+static bool may_be_local(const struct plan *p, const struct step *st, const struct tmpl *on) {
+    bool names_node = st->in->is_shipped || (tmpl_expr(on) && !strcmp(tmpl_expr(on)->text, "item"));
+    for (const struct plan_line *l = p->lines; l && l < p->lines + p->nlines; l++) {
         if (l->step == st && l->with && !command_node(l->with))
             return true;
-    return false;
+        names_node |= l->step == st && l->with;
+    }
+    return !names_node;
 }
 
-/* Only the plan can tell that an expression for `on` gives this machine. */
 static bool is_local_command(const struct plan *p, const struct step *st) {
     if (st->kind != STEP_COMMAND)
         return false;
     for (const struct step *outer = st; outer; outer = outer->parent) {
         const struct tmpl *on = tmpl_at(outer->context, "on");
-        if (on && (outer == st || step_passes_context(outer, st)))
-            return !strcmp(val_get_str(tmpl_source(outer->context), "on", ""), "localhost") || has_local_line(p, st);
+        if (!on || (outer != st && !step_passes_context(outer, st)))
+            continue;
+        if (!tmpl_is_const(on))
+            return may_be_local(p, st, on);
+        return !strcmp(val_get_str(tmpl_source(outer->context), "on", ""), "localhost");
     }
     return true;
 }

@@ -211,7 +211,7 @@ static bool prepare_whole(struct app *c, struct prepare_spec *spec, struct prepa
     if (!plan_observed(c->arena, spec, p, c->err))
         return false;
     if (!attest_known(c, p->rb, p->state, p->plan, NULL) || !step_files_required(c, p->plan) ||
-        !check_typed_paths(c, p->plan) || !saved_targets(c, p->plan)) {
+        !check_typed_paths(c, p->plan)) {
         model_free(p->state);
         return false;
     }

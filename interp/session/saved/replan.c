@@ -155,7 +155,10 @@ static bool are_read_again(struct arena *a, const struct plan *p, struct differe
  * compares its values with these. Returns false after an error. */
 static bool keep_shown_readings(struct app *c, const struct prepared *then, struct prepared *now) {
     struct arena *a = c->arena;
-    if (c->saved || now->plan->refused || !are_read_again(a, then->plan, plans_compare(c, then, now, NULL)))
+    const bool has_same_values = val_equal(then->plan->inputs, now->plan->inputs) && /* the run never reads these again */
+                                 val_equal(bind_vars(then->bind), bind_vars(now->bind));
+    if (c->saved || now->plan->refused || !has_same_values ||
+        !are_read_again(a, then->plan, plans_compare(c, then, now, NULL)))
         return true;
     const struct val *state = now->plan->before;
     for (const struct part *part = then->rb->parts; part < then->rb->parts + then->rb->nparts; part++)
