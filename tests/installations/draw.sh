@@ -60,13 +60,25 @@ draw_hardening() {
 	done
 }
 
+# deal PLACE TRAIT...: sets `traits` for this place in a set of seeds. A trait whose group is taken there goes to the next place.
+deal() {
+	local hands=() i=0 place trait
+	for trait in "${@:2}"; do
+		for ((place = i++; place < i + set_size; place++)); do
+			read -ra traits <<<"${hands[place % set_size]-}"
+			add_trait "$trait"
+			[[ ${traits[-1]} != "$trait" ]] || { hands[place % set_size]=${traits[*]}; break; }
+		done
+	done
+	read -ra traits <<<"${hands[$1]-}"
+}
+
 # draw SEED: sets `traits`, `hardening`, `fault` and `remedies` (yes or no).
 draw() {
 	local all faults i generator=$(($1 % 2147483648)) number round=$(($1 / set_size))
 	mapfile -t all < <(list_names traits)
 	mapfile -t faults < <(list_names faults)
-	traits=()
-	for ((i = $1 % set_size; i < ${#all[@]}; i += set_size)); do add_trait "${all[i]}"; done
+	deal $(($1 % set_size)) "${all[@]}"
 	for i in 1 2 3; do
 		next_number ${#all[@]}
 		add_trait "${all[number]}"

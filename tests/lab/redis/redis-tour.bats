@@ -50,6 +50,13 @@ setup() {
 	works node3
 }
 
+@test "kill ends a server, and keeps it down until its rejoin" {
+	completes redis/kill --input node=node2
+	same 'replica down primary' roles
+	completes redis/rejoin --input node=node2
+	works node3
+}
+
 @test "switchover moves the primary" {
 	completes redis/switchover --input new=node1
 	works node1
