@@ -52,7 +52,7 @@ static const struct val *without_messages(struct arena *a, const struct val *key
     for (const char *const *key = (const char *const[]){"preconditions", "postconditions", NULL}; *key; key++)
         if (val_is(val_get(keys, *key), VAL_LIST))
             keys = val_map_with(a, keys, *key, val_convert_each(a, val_get(keys, *key), without_message));
-    return val_get(keys, "fail") ? val_map_with(a, keys, "fail", val_null()) : keys;
+    return keys;
 }
 
 static struct val *select_keys(struct arena *a, const struct step *st, const char *const *keys) {
@@ -103,10 +103,10 @@ static const char *const aspect_names[] = {[ASPECT_TEXT] = "text", [ASPECT_OPENI
 
 /* The other digests include the messages of checks, as those of release 0.8.0 do. Returns NULL without a check. */
 static const struct val *digest_bare_step(struct arena *a, const struct step *st) {
-    const struct val *keys = text_keys(a, st, false), *bare = without_messages(a, keys);
-    const bool has_checks = val_get(keys, "preconditions") || val_get(keys, "fail");
-    return has_checks ? record_digest(a, val_map_with(a, bare, " gate", val_map_with(a, without_messages(a, find_gate(a, st)),
-                                                                                  "text", val_null()))) : NULL;
+    if (!val_get(st->doc, "preconditions"))
+        return NULL;
+    const struct val *gate = val_map_with(a, without_messages(a, find_gate(a, st)), "text", val_null());
+    return record_digest(a, val_map_with(a, without_messages(a, text_keys(a, st, false)), " gate", gate));
 }
 
 bool use_has(struct arena *a, const struct val *use, const struct step *st, enum step_aspect aspect) {
