@@ -32,7 +32,7 @@ state:
     parse: postgresql.parse_backups(stdout)
     timeout: 5m
   pg_restore_room:
-    for_each: ${{ list{ inputs.node and vars.beside.is_tight and inputs.node or nil } }}
+    for_each: ${{ list{ inputs.node and vars.beside.may_be_tight and inputs.node or nil } }}
     on: ${{ item }}
     become: postgres
     cwd: /
@@ -81,7 +81,7 @@ vars:
       timeline = inputs.timeline }) }}
   room: >-
     ${{ postgresql.judge_room(vars.beside,
-      vars.beside.exceeds_room and state.pg_restore_room[inputs.node] or
+      vars.beside.is_tight and state.pg_restore_room[inputs.node] or
       seen(seen(state, "pg_restore_room") or {}, inputs.node or "")) }}
   is_working: ${{ postgresql.has_working_data(cluster, vars.beside) }}
   objects: >-

@@ -211,8 +211,8 @@ local function fill_plan(plan, cluster, settings, site, answer, options)
   plan.if_damaged = advise_other_backup(usable, plan.backup, target, found.tool)
   plan.env = build_env(cluster, settings, site, found, plan, choice, options)
   plan.size, plan.age = text.bytes(plan.backup.bytes), text.span(found.now - plan.backup.started)
-  plan.exceeds_room = (found.room or 0) < plan.backup.bytes
-  plan.is_tight = (found.room or 0) < plan.backup.bytes + measure_least_wal(found, plan)
+  plan.is_tight = (found.room or 0) < plan.backup.bytes
+  plan.may_be_tight = (found.room or 0) < plan.backup.bytes + measure_least_wal(found, plan)
   if options.beside and (settings.restore_on or settings.restore_folder) then
     table.insert(plan.notes, "It ignores restore_on and restore_folder, because only a copy beside the data can replace it.")
   end
@@ -251,7 +251,7 @@ m.judge_room = func {
     "first deletes the member's tables.",
   call = function(plan, answer)
     local is_measured = answer and seen(answer, "ok")
-    if not plan.is_tight or not (plan.exceeds_room or is_measured) then return {} end -- the copy watches its own room, too
+    if not (plan.is_tight or plan.may_be_tight and is_measured) then return {} end -- the copy watches its own room, too
     if not answer.ok then return { lack = "quorate cannot measure the room for a side copy: " .. describe_error(answer) } end
     local disks, verdict = sum_by_disk(answer.stdout), {}
     for _, id in ipairs(sorted(keys(disks))) do
