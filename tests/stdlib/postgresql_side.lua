@@ -190,7 +190,7 @@ end
 
 H.test("the room counts the WAL of the whole archive, but not that before a target", function()
   H.same((0xA000000 - 0x2000100) // 1024, plan({ print_info { { -3 } } }).env.WAL_KIB)
-  H.same(true, plan({ print_info { { -3 } } }).is_tight)
+  H.same(true, plan({ print_info { { -3 } } }).may_be_tight)
   H.same(0, plan({ print_info { { -3 } } }, { before = "0/3000000" }).env.WAL_KIB)
 end)
 
