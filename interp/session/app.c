@@ -2,6 +2,7 @@
 
 #include "docker/engine_choice.h"
 #include "runbook/site/health.h"
+#include "runbook/site/system.h"
 #include "session/drilled.h"
 #include "session/embedded.h"
 #include "session/git/git.h"
@@ -221,6 +222,21 @@ static const struct val *nodes_with_shells(struct app *c) {
     return out;
 }
 
+static const struct val *describe_clusters(struct app *c) {
+    struct val *all = val_map_new(c->arena);
+    for (const struct site_cluster *s = c->site->clusters; s && s < c->site->clusters + c->site->nclusters; s++) {
+        struct val *one = val_map_new(c->arena), *with = val_map_new(c->arena);
+        for (size_t i = 0; s->system && i < val_len(s->alias.with); i++)
+            if (!s->alias.with->map.pairs[i].val->secret)
+                val_map_set(c->arena, with, s->alias.with->map.pairs[i].key, s->alias.with->map.pairs[i].val);
+        if (s->system)
+            val_map_set_text(c->arena, one, "system", s->system->name);
+        val_map_set(c->arena, one, "with", with);
+        val_map_set(c->arena, all, s->name, one);
+    }
+    return all;
+}
+
 static const char *runtime_dir(struct app *c) {
     const char *base = getenv("XDG_RUNTIME_DIR");
     return arena_printf(c->arena, "%s/quorate-%ld", base && *base ? base : "/tmp", (long)getpid());
@@ -317,7 +333,8 @@ bool app_world(struct app *c, bool may_change) {
     if (c->round)
         continue_watches(c);
     c->task_world = (struct task_world){.loop = c->loop, .http = c->http, .shells = c->task_world.shells, .engines = c->engines, .sandbox = c->sandbox,
-                                        .nodes = val_get(c->site_val, "nodes"), .site = c->site_val, .run = c->run_val, .lib = c->lib,
+                                        .nodes = val_get(c->site_val, "nodes"), .run = c->run_val, .lib = c->lib,
+                                        .site = val_map_with(c->arena, c->site_val, "clusters", describe_clusters(c)),
                                         .arena = c->arena, .contacted = map_new(c->arena),
                                         .hooks = c->site->hooks, .site_dir = c->site->dir};
     credentials_add_tls(c);

@@ -2,8 +2,9 @@
  *
  * - discovery_script() returns the script for each machine.
  * - propose_clusters(machines, clusters) gets {node, stdout} for each machine, and {name, members, with} for each cluster of the
- *   system. It returns {clusters, gaps, notes, needs, shared}. A new cluster is {name, member, with}. A gap is a sentence about
- *   data that no cluster can cover. `shared` names the settings that a new cluster takes from an existing one.
+ *   system. It returns {clusters, gaps, notes, needs, shared}. A new cluster is {name, member, with}, and has `members` and
+ *   `needs` if it spans several engines. A gap is a sentence about data that no cluster can cover. `shared` names the
+ *   settings that a new cluster takes from an existing one.
  * - describe_setup(needs, logins) is for a new site. logins: node → its ssh command, or "" for this machine. */
 #ifndef SESSION_DISCOVERY_H
 #define SESSION_DISCOVERY_H

@@ -103,7 +103,9 @@ static const struct host {
       "ends the task with the outcome failed. With `unknown`, the outcome is unknown, because a change may have happened. "
       "Otherwise later steps can read `outputs`", TASK_READ}, host_fail},
     {{"ctx.nodes", "", "{name = {name, address, labels, shell}}: the nodes of the site", TASK_READ}, NULL},
-    {{"ctx.site", "", "the site, with the same fields as in expressions. The settings of a family also have its secrets and TLS settings: quorate doc family", TASK_READ}, NULL},
+    {{"ctx.site", "",
+      "the site, with the same fields as in expressions. The settings of a family also have its secrets and TLS settings: "
+      "quorate doc family. `clusters` has `system` and `with` of each cluster, without secrets", TASK_READ}, NULL},
     {{"ctx.run", "",
       "the run, with the same fields as in expressions. In actions, it also has step, attempt, accepted (the rules of "
       "--accept-risk), secret (the step's key), timeout in seconds if the step has one, and since. since is the time "

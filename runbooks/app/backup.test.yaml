@@ -1,6 +1,8 @@
 # The answer of node1 is that of scripts/state.sh for a stack on Docker Engine 28.5.2.
 world:
-  nodes: { node1: { address: 192.0.2.1, groups: [app] } }
+  nodes:
+    node1: { address: 192.0.2.1, groups: [app] }
+    node2: { address: 192.0.2.2, groups: [app] }
   state: {}
 mock:
   state.app[node1]:
@@ -39,6 +41,7 @@ mock:
       ci92b2x1bWVzL3Nob3BfcG9zdGdyZXMvX2RhdGEJZGlyZWN0b3J5CS8JMTM1MTc0OS4xNzk5MDkyODA4CmVuZ2lu\
       ZQkvdmFyL2xpYi9kb2NrZXIJdHJ1ZQluenVmenU3aGloOXFzM2txcXN3azhyNnRiCg==\
       \"}"
+  state.app[node2]: { stdout: "{\"rows\": \"ZW5naW5lCS92YXIvbGliL2RvY2tlcglmYWxzZQkK\"}" }
   state.app_room: { stdout: "size\t2048\t/srv/uploads\nspare\t9000\t\n" }
 cases:
   - name: the record comes before the copy
@@ -85,3 +88,23 @@ cases:
     set: { app.members.node1.value.replaced: [shop_db] }
     inputs: { accept_new: true }
     expect: { exit: 0 }
+  - name: all machines of a stack copy before the pause, and the head comes last
+    set: &spread
+      app.members.node1.value.parts: [node1, node2]
+      app.members.node2.role: following
+    expect:
+      exit: 0
+      order: ["backup.parts.copy[node2]", backup.parts.pause, "backup.parts.store[node2]",
+        backup.head]
+      never: [backup.copy]
+  - name: without each part, there is no head
+    set: *spread
+    fail_each: [backup.claim_others, backup.parts.copy, backup.parts.pause, backup.parts.store]
+    expect: { exit: 1, order: [backup.tidy, "backup.tidy_others[node2]"], never: [backup.head] }
+  - name: a late failure of a stack's backup is no success
+    set: *spread
+    fail_each: [backup.head, backup.tidy_others]
+    expect: { exit: 1 }
+  - name: the doubt of a worker names this worker
+    set: { <<: *spread, app.members.node2.value.doubt: db writes to media }
+    expect: { exit: 11, order: [backup.head], message: "On node2: db writes" }

@@ -2,15 +2,18 @@ world:
   nodes:
     node1: { address: 192.0.2.1, groups: [app] }
     node2: { address: 192.0.2.2, groups: [app] }
+    node3: { address: 192.0.2.4, groups: [app] }
     retired: { address: 192.0.2.3 }
   state: {}
 set:
   app.members.node1.value: { root: /var/lib/docker, has_data: true, has_containers: true }
   app.members.node2.value: { root: /var/lib/docker, has_containers: false }
+  app.members.node3.value: { root: /var/lib/docker, has_containers: false }
   app_restored:
     node1: &backups { ok: true, value: { series: test-app, list: [{ id: 1a2b3c4d, run: r2, time: today }, { id: 5e6f7a8b }],
       contents: { format: "1", run: r2, node: node1, kib: 2048, folders: "", notes: [] } } }
     node2: *backups
+    node3: *backups
 discard: [node1]
 cases:
   - name: the test comes before the stop
@@ -77,3 +80,40 @@ cases:
       app_restored.node1.value.contents.folder: /opt/shop
       app.members.node1.value.layout: { project: /opt/shop }
     expect: { exit: 0, never: [restore.doubt] }
+  - name: all machines of a stack stop before any exchange
+    set: &spread
+      app.members.node1.value.swarm: { is_manager: true }
+      app.members.node1.value.members: [node1, node2, node3]
+      app.members.node2.role: following
+      app.members.node3.role: following
+      app_restored.node1.value.contents.parts:
+        node1: { id: a1, has_data: true }
+        node2: { id: b2, has_data: true }
+    expect:
+      exit: 0
+      order: [restore.test.try, "restore.fetch[node2]", "restore.switch.data.stage_others[node2]",
+        restore.switch.data.stop, restore.switch.data.join, "restore.switch.others[node2]",
+        "restore.switch.idle[node3]", restore.switch.start]
+  - name: a machine that cannot fetch its part stops nothing
+    set: *spread
+    fail: { restore.fetch: failed }
+    expect: { exit: 1, never: [restore.switch.data.stop] }
+  - name: if one machine fails, all go back
+    set: *spread
+    fail_each: [restore.switch.data.stage_others, restore.switch.data.join, restore.switch.others,
+      restore.switch.idle]
+    expect:
+      exit: 1
+      order: [restore.switch.back.revert, "restore.switch.back.revert_others[node2]",
+        restore.switch.back.revive]
+  - name: no former service starts while one machine has the restored data
+    set: *spread
+    fail: { restore.switch.start: failed, restore.switch.back.revert_others: failed }
+    expect: { exit: 1, never: [restore.switch.back.revive] }
+  - name: two parts without a machine are refused
+    set:
+      <<: *spread
+      app_restored.node1.value.contents.parts:
+        old1: { id: a1, has_data: true }
+        old2: { id: b2, has_data: true }
+    expect: { verdict: refused, check: machines, message: old1 and old2 }

@@ -2,13 +2,13 @@ title: Restore an application with its data
 description: |
   Use this runbook on an empty machine, or to go back in time. It first tests the backup in a side
   copy. It then exchanges the data and the containers, and keeps the former data. If the restored
-  application does not work, the former one comes back.
+  application does not work, the former one comes back. All machines of a stack go back together.
 inputs:
   backup: { type: string, required: false, pattern: "[0-9a-f]{8,64}", description: An older backup }
   node:
     type: node
-    default: ${{ app.choose_member(cluster) }}
-    description: The member that gets the application
+    default: ${{ app.choose_target(cluster) }}
+    description: The member that gets the application, or the part of a stack's lost machine
 state:
   app_restored:
     for_each: ${{ list{ app.facts(cluster, inputs.node).root and inputs.node } }}
@@ -22,13 +22,17 @@ state:
     timeout: 5m
 vars:
   answers: ${{ app.facts(cluster, inputs.node).root ~= nil }}
-  had_data: ${{ app.facts(cluster, inputs.node).has_data == true }}
   backup: ${{ app.choose_backup(state.app_restored[inputs.node], inputs.backup) }}
-  job: ${{ app.job(site.nodes, cluster.name, cluster.with, inputs.node, "restore") }}
+  plan: ${{ app.plan_restore(cluster, vars.backup, inputs.node, cluster.with.restore_on) }}
+  node: ${{ vars.plan.node }}
+  had_data: ${{ app.facts(cluster, vars.node).has_data == true }}
+  job: >-
+    ${{ app.job(site.nodes, cluster.name, cluster.with, vars.node, "restore", vars.plan.others,
+      vars.plan.parts) }}
   # The machine of the backup, if it can still run the application, and is no member.
-  former: ${{ app.find_former_machine(site, cluster, inputs.node, vars.backup) }}
-  move: ${{ app.describe_move(vars.backup, app.facts(cluster, inputs.node)) }}
-  spares: ${{ app.list_spares(cluster, inputs.node) }}
+  former: ${{ app.find_former_machine(site, cluster, vars.node, vars.backup) }}
+  move: ${{ app.describe_move(vars.backup, app.facts(cluster, vars.node)) }}
+  spares: ${{ app.list_spares(cluster, vars.node, vars.plan.stopped) }}
 preconditions:
   - id: member
     check: vars.answers
@@ -36,11 +40,14 @@ preconditions:
       ${{ inputs.node }} is no member whose Docker answers. If the machine is lost, install Docker
       and restic on another one, and add it to `members`.
   - id: once
-    check: count(cluster.leading) == 0 or cluster.leader == inputs.node
+    check: >-
+      count(cluster.leading) == 0 or cluster.leader == vars.node
+      or contains(vars.plan.stopped, cluster.leader or "")
     message: The application runs on another machine. Stop it there first. Run diagnose.
   - id: backup
     check: not vars.answers or vars.backup.refusal == nil
     message: ${{ vars.backup.refusal }}
+  - { id: machines, check: vars.plan.refusal == nil, message: "${{ vars.plan.refusal }}" }
   - { id: tested, severity: warning, check: vars.backup.warning == nil,
       message: "${{ vars.backup.warning }}" }
   - id: same-name
@@ -52,9 +59,9 @@ preconditions:
       The backup is from ${{ vars.former.node }}, where the application can still run. Add it to
       `members` again until the restore has ended.
   - id: data-is-lost
-    check: inputs.backup ~= nil or not app.facts(cluster, inputs.node).lacks_only_containers
+    check: inputs.backup ~= nil or not app.facts(cluster, vars.node).lacks_only_containers
     message: >-
-      ${{ inputs.node }} still has the data, and lacks only the containers. Deploy the application
+      ${{ vars.node }} still has the data, and lacks only the containers. Deploy the application
       again, which loses nothing. To go back anyway, add --input backup=${{ vars.backup.id }}.
 steps:
   - id: former
@@ -63,15 +70,19 @@ steps:
     effect: {}
 
   - id: restore
-    on: ${{ inputs.node }}
+    on: ${{ vars.node }}
     become: true
     env: >-
       ${{ app.variables(site.name, cluster.name, cluster.with,
-        { RUN = run.id, PURPOSE = "restore" }, vars.backup) }}
+        { RUN = run.id, PURPOSE = "restore" }, vars.plan.shares[vars.node] or vars.backup) }}
     programs: [docker, restic, flock]
     steps:
       - id: test
         title: Test ${{ vars.backup.title }}
+        on: ${{ vars.plan.tester }}
+        env: >-
+          ${{ app.variables(site.name, cluster.name, cluster.with,
+            { RUN = run.id, PURPOSE = vars.plan.purpose }, vars.backup) }}
         setup:
           - id: claim
             title: Clean up after an earlier restore
@@ -83,9 +94,16 @@ steps:
             outputs: { kept: "${{ steps.fetch.outputs.stdout }}" }
             <<: *harmless
         steps:
-          - { id: try, uses: app.try, with: { job: "${{ vars.job }}", may_fail: true } }
+          - id: try
+            uses: app.try
+            with:
+              job: >-
+                ${{ app.job(site.nodes, cluster.name, cluster.with, vars.plan.tester,
+                  vars.plan.purpose) }}
+              may_fail: true
           - id: refetch
             title: Fetch the backup again, if the test has used it up
+            if: vars.plan.purpose == "restore"
             script: scripts/refetch.sh
             <<: *harmless
         always:
@@ -94,10 +112,25 @@ steps:
           problem: ${{ steps.try.outputs.problem }}
           fetched: ${{ steps.fetch.outputs.kept }}
 
+      - id: fetch
+        title: Fetch the share of ${{ item }}
+        for_each: ${{ vars.plan.fetching }}
+        <<: &each
+          on: ${{ item }}
+          batches: [100%]
+          env: >-
+            ${{ app.variables(site.name, cluster.name, cluster.with,
+              { RUN = run.id, PURPOSE = "restore" }, vars.plan.shares[item]) }}
+          <<: *harmless
+        script: scripts/fetch-share.sh
+
       - id: prepare
-        note: ${{ vars.backup.notes }}
+        note: ${{ concat(vars.backup.notes or list{}, vars.plan.notes) }}
         uses: app.prepare
-        with: { job: "${{ vars.job }}", had_data: "${{ vars.had_data }}" }
+        with:
+          job: ${{ vars.job }}
+          had_data: ${{ vars.had_data }}
+          others_with_data: ${{ vars.plan.with_data }}
 
       - id: doubt
         if: steps.test.outputs.problem ~= "" or steps.prepare.outputs.doubt .. vars.move ~= ""
@@ -123,23 +156,47 @@ steps:
       - id: switch
         steps:
           - id: data
-            title: Replace ${{ cluster.name }} on ${{ inputs.node }}, and keep any former data
-            fences: ${{ inputs.node }}
+            title: Replace ${{ cluster.name }} on ${{ vars.node }}, and keep any former data
+            fences: ${{ vars.node }}
             steps:
               - id: stage
                 title: Put the restored data beside its place
                 script: scripts/stage.sh
                 <<: *harmless
+              - id: stage_others
+                title: Do the same on ${{ item }}
+                for_each: ${{ vars.plan.holders }}
+                script: scripts/stage.sh
+                <<: *each
               - { id: stop, uses: app.stop, with: &job { job: "${{ vars.job }}" } }
+              - id: join
+                title: Join the empty machines to the swarm
+                if: vars.plan.holders[1] ~= nil
+                uses: app.join
+                with: *job
               - id: exchange
                 title: Exchange and compare the data, and keep the former data
                 script: scripts/exchange.sh
                 <<: *harmless
             outputs: { copies: "${{ steps.exchange.outputs.stdout }}" }
+          - id: others
+            title: Exchange and compare the data on ${{ item }}
+            for_each: ${{ vars.plan.holders }}
+            fences: ${{ item }}
+            script: scripts/exchange.sh
+            on: ${{ item }}
+            repeatable: true
+          - id: idle
+            title: Check that ${{ item }} has no container of the application
+            for_each: ${{ vars.plan.idle }}
+            on: ${{ item }}
+            fences: ${{ item }}
+            script: scripts/check-spare.sh
+            repeatable: true
           - id: start
-            title: Start ${{ cluster.name }} on ${{ inputs.node }}
+            title: Start ${{ cluster.name }} on ${{ vars.node }}
             note: ${{ vars.had_data and "The former data stays in a copy." or nil }}
-            promotes: ${{ inputs.node }}
+            promotes: ${{ vars.node }}
             uses: app.create
             with: *job
         rescue:
@@ -156,6 +213,15 @@ steps:
                 script: scripts/exchange.sh
                 outputs: { kept: "${{ steps.revert.outputs.stdout }}" }
                 <<: *harmless
+              - id: revert_others
+                title: Do the same on ${{ item }}
+                for_each: ${{ vars.plan.holders }}
+                on: ${{ item }}
+                batches: [100%]
+                env: { REVERTS: "true" }
+                script: scripts/exchange.sh
+                outputs: { kept: "${{ steps.revert_others.outputs.stdout }}" }
+                <<: *harmless
               - { id: revive, uses: app.go_back, with: *job }
             outputs: { summary: "${{ steps.revive.outputs.summary }}", has_former_data: true }
           - { id: failed, fail: "The restore has failed. ${{ steps.back.outputs.summary }}" }
@@ -167,10 +233,11 @@ steps:
         uses: app.finish
         with:
           <<: *job
-          layout: ${{ app.facts(cluster, inputs.node).layout }}
+          layout: ${{ app.facts(cluster, vars.node).layout }}
+          members: ${{ app.list_fellows(cluster, vars.node, { "layout", "stack", "holds" }) }}
           follows: ${{ vars.backup.newest_origin }}
-        outputs: { removed: "${{ inputs.node }}: ${{ steps.test.outputs.fetched }}" }
+        outputs: { removed: "${{ vars.node }}: ${{ steps.test.outputs.fetched }}" }
 postconditions:
   - id: works
-    check: app.facts(cluster, inputs.node).start_problem == nil
-    message: The data is restored, but ${{ app.facts(cluster, inputs.node).start_problem }}
+    check: app.facts(cluster, vars.node).start_problem == nil
+    message: The data is restored, but ${{ app.facts(cluster, vars.node).start_problem }}

@@ -16,7 +16,9 @@ steps:
     title: Start ${{ table.concat(app.facts(cluster, inputs.node).startable, ", ") }}
     uses: app.start
     with:
-      job: ${{ app.job(site.nodes, cluster.name, cluster.with, inputs.node) }}
+      job: >-
+        ${{ app.job(site.nodes, cluster.name, cluster.with, inputs.node, nil,
+          app.list_parts(cluster, inputs.node)) }}
       services: ${{ app.facts(cluster, inputs.node).startable }}
   - id: runs
     title: Wait until the application runs

@@ -214,6 +214,12 @@ steps:
       nodes: ${{ vars.new_swarm.nodes }}
       services: ${{ count(vars.new_swarm.services or {}) > 0 and vars.new_swarm.services or nil }}
 
+  - id: block
+    uses: swarm.block_volumes
+    with:
+      node: ${{ inputs.node }}
+      root: ${{ state.swarm.engines[inputs.node].root_dir }}
+      volumes: ${{ state.backup.volumes }}
   - id: stop
     title: Stop the engine of ${{ inputs.node }}
     uses: swarm.stop_engine

@@ -1,27 +1,13 @@
 -- Turns the rows of scripts/state.sh into the answer of a member. The rows `known`, `data` and `runs` are from the last backup or
 -- restore on this machine.
 
-local places, text = library "app/places", library "common/text"
+local places, part, text = library "app/places", library "app/part", library "common/text"
 local m = {}
 
--- A service without a task has data, too.
-local function list_idle_services(project, rows, containers)
-  local idle = {}
-  for _, row in ipairs(rows.mount or {}) do
-    local service, kind, source, target, is_read_only = lib.short_name(project, row[1]), table.unpack(row, 2)
-    if not any(containers, function(container) return container.service == service end) then
-      idle[service] = idle[service] or { service = service, Config = {}, Mounts = list{} }
-      table.insert(idle[service].Mounts, { Type = kind, Name = kind == "volume" and source or nil, Source = source,
-                                           Destination = target, RW = is_read_only == "false" })
-    end
-  end
-  return values(idle)
-end
-
 -- The services that must run, and the jobs.
-local function list_expected(project, rows, containers)
+local function list_expected(project, rows, containers, stack)
   local removed, jobs = lib.column(rows, "removed"), list{}
-  local expected = filter(lib.column(rows, "runs"), function(service)
+  local expected = filter(not stack.is_worker and lib.column(rows, "runs") or list{}, function(service)
     return not contains(removed, service) or any(containers, function(container) return container.service == service end)
   end)
   for _, row in ipairs(rows.service or {}) do
@@ -42,7 +28,7 @@ local function list_expected(project, rows, containers)
 end
 
 local function describe_failure(rows, container)
-  if not container then return "has no container" end
+  if not container then return rows.service and "has no running task" or "has no container" end
   local is_left = container.State.Status == "paused" and contains(lib.column(rows, "overdue"), container.Id)
   return is_left and "is paused, because a backup of quorate has not ended its pause" or lib.describe_failure(container)
 end
@@ -52,19 +38,22 @@ local function has_finished(container)
   return state.Status == "exited" and state.ExitCode == 0 and not contains({ "always", "unless-stopped" }, policy)
 end
 
-local function add_failures(member, rows, containers)
+local function add_failures(member, rows, containers, stack)
   local failing, startable, finished, logs, needs_restore = list{}, list{}, list{}, list{}, false
   for _, service in ipairs(member.expected) do
-    local own = filter(containers, function(container) return container.service == service end)
+    local own = filter(containers, function(container)
+      return container.service == service and (lib.is_current(container) or not stack.elsewhere[service])
+    end)
     local current = filter(own, lib.is_current)
     local failed = not current[1] and own[1] or find(current, function(container)
       return lib.describe_failure(container) ~= nil and not (rows.pausing and container.State.Status == "paused")
     end)
-    if failed or not own[1] then
+    if failed or not own[1] and not stack.elsewhere[service] then
       failing[#failing + 1] = service
       table.insert(member.evidence, service .. " " .. describe_failure(rows, failed))
       local was_broken = contains(lib.column(rows, "broken"), service)
-      needs_restore = needs_restore or failed and failed.State.Status ~= "paused" and not was_broken
+      local has_failed = failed and failed.State.Status ~= "paused" or not failed and stack.failed[service]
+      needs_restore = needs_restore or has_failed and not was_broken
     end
     finished[#finished + 1] = failed and has_finished(failed) and service or nil
     if failed then logs[#logs + 1] = service .. " " .. failed.Id end
@@ -73,7 +62,7 @@ local function add_failures(member, rows, containers)
       if lib.has_crashed(failed) then member.last_stop = "crash" end
     end
   end
-  for _, task in ipairs(rows.task or {}) do member.evidence[#member.evidence + 1] = task[2] ~= "" and task[2] or nil end
+  member.evidence = concat(member.evidence, stack.errors)
   member.working = filter(member.expected, function(service) return not contains(failing, service) end)
   member.finished = lib.some(finished)
   member.has_sound_data = failing[1] and not needs_restore or nil
@@ -82,7 +71,7 @@ end
 
 -- Data is the same if any mount has its folder. So a service can get another name. The volume of a service without a container
 -- stays in the backup.
-local function compare_data(member, rows, found, containers)
+local function compare_data(member, rows, found, containers, is_stack)
   local replaced, unused, intact = list{}, list{}, 0
   local identities = filter(concat(map(found.written, "identity"), values(map(found.mounts, "identity"))), function(identity)
     return not found.idle[identity]
@@ -103,7 +92,8 @@ local function compare_data(member, rows, found, containers)
     end
   end
   member.replaced, member.unused = lib.some(unique(replaced)), lib.some(unique(unused))
-  member.has_data = member.has_containers or intact > 0 or member.is_restoring == true
+  local has_own = is_stack and found.written[1] ~= nil or not is_stack and member.has_containers -- a task is replaceable
+  member.has_data = has_own or intact > 0 or member.is_restoring == true
   member.lacks_only_containers = intact > 0 and not (member.has_containers or member.replaced or member.is_restoring)
 end
 
@@ -127,21 +117,15 @@ local function list_crashed(member, found, containers)
   end), "service")))
 end
 
-local function find_refusal(member, rows, is_stack)
-  local _, is_manager, node_id = lib.first(rows, "engine")
-  if member.is_restoring then return "A restore has not finished. Run diagnose." end
-  if is_stack and is_manager ~= "true" then return "Only a manager can read the stack. Make this machine a manager." end
-  if any(rows.task or {}, function(task) return task[1] ~= "" and task[1] ~= node_id end) then
-    return "The stack has tasks on other machines, whose data the backup would lack. Bind all its services to this machine."
-  end
-end
-
 -- Why a backup would be doubtful, or nil.
-local function find_doubt(member, settings, containers, doubts)
+local function find_doubt(member, settings, containers, doubts, stack)
   if member.unmounted then return "The disk " .. member.unmounted[1] .. " is not mounted. Run diagnose." end
-  if not containers[1] then return "The application has no container, so the snapshot has only its files. Run diagnose." end
-  if doubts[1] then return table.concat(sorted(unique(doubts)), " ") end
-  local services = sorted(unique(concat(member.expected, map(containers, "service"))))
+  if stack.is_unread then return "The stack has tasks on other machines. Use the shipped system app, which can copy them." end
+  if not (containers[1] or stack.is_worker or next(stack.elsewhere)) then
+    return "The application has no container, so the snapshot has only its files. Run diagnose."
+  end
+  if doubts[1] or stack.is_worker then return doubts[1] and table.concat(sorted(unique(doubts)), " ") end
+  local services = sorted(unique(concat(member.expected, map(containers, "service"), keys(stack.elsewhere))))
   local unknown = find(keys(settings.restore_check), function(service) return not contains(services, service) end)
   return unknown and "restore_check names " .. unknown .. ", but the services are " .. text.names(services) .. "."
 end
@@ -176,7 +160,7 @@ local function add_advice(member, project, is_stack, folder)
   -- `compose down` and `stack rm` would lose anonymous volumes, and the files outside the mounts.
   member.stop = not is_stack and "docker stop $(docker update --restart=no $(docker ps -qf label=com.docker.compose.project=" ..
     project .. "))" or nil
-  if not member.has_containers then member.evidence = list{ "no project or stack " .. project } end
+  if not (member.has_containers or is_stack) then member.evidence = list{ "no project or stack " .. project } end
 end
 
 m.parse_member = func {
@@ -189,11 +173,12 @@ m.parse_member = func {
     for _, container in ipairs(all) do container.service = lib.service_of(project, container) end
     local containers = sorted(filter(all, lib.is_current), "Name")
     local is_stack = rows.service ~= nil or any(all, function(container) return lib.label(container, "swarm.task.id") ~= nil end)
-    local found = places.choose(concat(containers, list_idle_services(project, rows, containers)), rows, project, settings)
-    local member = { root = found.root, runs = any(all, lib.is_up), has_containers = all[1] ~= nil, evidence = list{},
-                     is_restoring = rows.restoring and true, paths = found.paths,
-                     expected = list_expected(project, rows, containers), lacking = describe_reasons(found.lacking),
-                     lacks = lib.some(lib.list_reasons(found.lacking)),
+    local stack = part.read_stack(project, rows, containers, is_stack)
+    local found = places.choose(concat(containers, stack.idle), rows, project, settings, stack.is_spread)
+    local member = { root = found.root, runs = any(all, lib.is_up) or next(stack.elsewhere) ~= nil,
+                     has_containers = all[1] ~= nil, evidence = list{}, is_restoring = rows.restoring and true,
+                     paths = found.paths, expected = list_expected(project, rows, containers, stack),
+                     lacking = describe_reasons(found.lacking), lacks = lib.some(lib.list_reasons(found.lacking)),
                      layout = describe_layout(found, containers, is_stack) }
     member.unmounted = lib.some(filter(lib.column(rows, "unmounted"), function(point)
       local function is_on_it(file, path)
@@ -202,19 +187,20 @@ m.parse_member = func {
       end
       return any(found.files, is_on_it) or any(found.written, function(place) return lib.is_within(point, place.path) end)
     end))
-    add_failures(member, rows, all)
-    compare_data(member, rows, found, containers)
+    add_failures(member, rows, all, stack)
+    compare_data(member, rows, found, containers, is_stack)
     add_advice(member, project, is_stack, lib.first(rows, "known") or "")
-    if not member.has_data and rows.project then
+    if not (member.has_data or is_stack) and rows.project then
       table.insert(member.evidence, "for `project`, the machine has " .. text.names(lib.column(rows, "project"), 20))
     end
     member.crashed, member.left_stopped = list_crashed(member, found, containers), lib.some(lib.column(rows, "stopped"))
-    member.has_files = member.has_containers or found.written[1] ~= nil
+    -- Only a backup renews what a machine of a stack remembers.
+    member.has_files = member.has_containers or found.written[1] ~= nil or stack.is_spread and rows.data ~= nil
     member.idle, member.emptied = lib.some(sorted(values(found.idle))), lib.some(places.list_emptied(found))
     local missed = member.runs and not member.replaced and (member.unused or member.emptied)
     member.missed = missed and text.few_names(missed) or nil
-    member.refusal = member.has_files and find_refusal(member, rows, is_stack) or nil
-    member.doubt = member.has_files and find_doubt(member, settings, containers, found.doubts) or nil
+    member.refusal = member.has_files and member.is_restoring and "A restore has not finished. Run diagnose." or nil
+    member.doubt = (member.has_files or rows.service) and find_doubt(member, settings, containers, found.doubts, stack) or nil
     member.untested = describe_reasons(to_map(filter(containers, lib.is_up), "service", function(container)
       return lib.explain_untested(container, containers, settings.untested)
     end))
@@ -224,6 +210,8 @@ m.parse_member = func {
     member.started_by = has_its_data and member.startable and "app/start" or nil
     member.origins = not member.is_restoring and list{ lib.first(rows, "origins") } or nil
     member.stack, member.start_problem = is_stack and lib.column(rows, "service") or nil, lib.first(rows, "problem")
+    member.swarm = (is_stack or not all[1]) and part.describe(rows, found, all, stack) or nil
+    member.combined_by = member.swarm and "app/instance"
     return member
   end,
 }

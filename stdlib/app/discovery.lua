@@ -40,31 +40,57 @@ local function add_gap(result, node, names, words)
   result.gaps[#result.gaps + 1] = names[1] and node .. ": " .. string.format(words, text.names(names, 20)) or nil
 end
 
-local function add_machine(result, machine, clusters)
-  local rows, node = lib.read_rows(machine.stdout), machine.node
-  local covered = map(filter(clusters, function(cluster) return contains(cluster.members, node) end), function(cluster)
-    return (cluster.with or {}).project or cluster.name
+-- → { node, rows, projects, loose, is_manager, managers }
+local function read_machine(machine)
+  local rows = lib.read_rows(machine.stdout)
+  local engine, projects, loose = (rows.engine or {})[1] or {}, group(read_containers(rows))
+  return { node = machine.node, rows = rows, projects = projects, loose = loose, managers = list{ table.unpack(engine, 3) },
+           is_manager = engine[2] == "true" or engine[1] == "1" }
+end
+
+local function list_swarm(machines, own)
+  return filter(machines, function(other)
+    return other == own or any(other.managers, function(id) return contains(own.managers, id) end)
   end)
-  local projects, loose = group(read_containers(rows))
-  local swarm_size, stateless, spread = lib.first(rows, "engine"), list{}, list{}
-  for name, project in pairs(filter(projects, function(_, name) return not contains(covered, name) end)) do
-    if not project.has_data then
-      stateless[#stateless + 1] = name
-    elseif project.is_stack and swarm_size ~= "1" then
-      spread[#spread + 1] = name
-    else
-      table.insert(result.clusters, { name = name, member = node, with = { project = name } })
-    end
+end
+
+local function is_covered(clusters, name, machines)
+  return any(clusters, function(cluster)
+    return ((cluster.with or {}).project or cluster.name) == name and
+      any(machines, function(machine) return contains(cluster.members, machine.node) end)
+  end)
+end
+
+-- The members of a stack are the machines of its tasks, and a manager. → "stateless", "unmanaged" or nil
+local function add_project(result, name, hosts, machines)
+  if not any(hosts, function(host) return host.projects[name].has_data end) then return "stateless" end
+  local manager = find(concat(hosts, machines), "is_manager")
+  if hosts[1].projects[name].is_stack and not manager then return "unmanaged" end
+  local members = map(hosts, "node")
+  if hosts[1].projects[name].is_stack then members = unique(concat(manager.node, members)) end
+  table.insert(result.clusters, { name = name, member = members[1], members = members[2] and members,
+                                  needs = members[2] and list{ "swarm" }, with = { project = name } })
+end
+
+local function add_machine(result, own, machines, clusters)
+  local fellows, left_out = list_swarm(machines, own), { stateless = list{}, unmanaged = list{} }
+  for name, project in pairs(own.projects) do
+    local scope = project.is_stack and fellows or list{ own }
+    local hosts = filter(scope, function(machine) return (machine.projects[name] or {}).is_stack == project.is_stack end)
+    local reason = hosts[1] == own and not is_covered(clusters, name, scope) and add_project(result, name, hosts, scope)
+    if reason then table.insert(left_out[reason], name) end
   end
-  local idle = filter(unique(lib.column(rows, "volume")), function(name)
-    return name ~= "" and not projects[name] and not contains(covered, name)
+  local idle = filter(unique(lib.column(own.rows, "volume")), function(name)
+    return name ~= "" and not any(fellows, function(machine) return machine.projects[name] end) and
+      not is_covered(clusters, name, fellows)
   end)
-  add_gap(result, node, spread, "quorate cannot back up a stack in a swarm of several machines: %s")
-  add_gap(result, node, sorted(idle), "these projects have only volumes, and get a cluster when they have containers: %s")
-  add_gap(result, node, loose, "these containers have data, but belong to no Compose project or stack, so no backup has it: %s")
-  result.notes[#result.notes + 1] = stateless[1] and node .. ": these projects have no data, so they get no cluster: " ..
-    text.names(stateless, 20) or nil
-  result.needs[node] = lib.column(rows, "needs")
+  add_gap(result, own.node, left_out.unmanaged, "these stacks get a cluster when quorate has a shell on a manager: %s")
+  add_gap(result, own.node, sorted(idle), "these projects have only volumes, and get a cluster when they have containers: %s")
+  add_gap(result, own.node, own.loose,
+          "these containers have data, but belong to no Compose project or stack, so no backup has it: %s")
+  result.notes[#result.notes + 1] = left_out.stateless[1] and own.node .. ": these projects have no data, so they get no " ..
+    "cluster: " .. text.names(left_out.stateless, 20) or nil
+  result.needs[own.node] = lib.column(own.rows, "needs")
 end
 
 m.discovery_script = func {
@@ -77,7 +103,8 @@ m.propose_clusters = func {
   call = function(machines, clusters)
     local result = { clusters = list{}, gaps = list{}, notes = list{}, needs = {},
                      shared = list{ "repository", "credentials", "restore_on" } }
-    for _, machine in ipairs(machines) do add_machine(result, machine, clusters) end
+    local all = map(machines, read_machine)
+    for _, machine in ipairs(all) do add_machine(result, machine, all, clusters) end
     return result
   end,
 }
@@ -108,8 +135,8 @@ m.describe_setup = func {
   call = function(needs, logins)
     return { settings = { repository = "sftp:backup.example.org:/srv/restic" }, group = "apps",
              with = { repository = "${{ site.settings.repository }}", credentials = { from = "file:restic.env" } },
-             comment = "After the loss of a machine, add a new one under `nodes`, with the same `groups`. Keep the lost one, " ..
-               "and\nrun quorate repair. To test the data of a backup, add `restore_check` under `with`. See quorate doc app.",
+             comment = "After the loss of a machine, add a new one under `nodes`, with the same `groups`, or to `members`. " ..
+               "Keep\nthe lost one, and run quorate repair.\nTo test the data of a backup, add `restore_check` under `with`. See quorate doc app.",
              private_files = { ["restic.env"] = "RESTIC_PASSWORD=''\n" }, steps = list_steps(needs, logins),
              jobs = list{ { time = "0 2 * * *", runbook = "app/backup" }, { time = "0 4 * * *", runbook = "app/test-restore" },
                           { time = "0 6 * * 0", runbook = "app/prune" } } }

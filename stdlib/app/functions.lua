@@ -12,16 +12,57 @@ m.variables = func {
     env.APP, env.SERIES = settings.project or name, site_name .. "-" .. name
     env.REPOSITORY, env.CREDENTIALS = settings.repository, settings.credentials
     env.MAX_PAUSE = math.ceil(seconds(settings.max_pause))
-    if backup then env.BACKUP, env.KIB, env.FOLDERS, env.BACKUP_TAGS = backup.id, backup.kib, backup.folders, backup.tags end
+    if backup then
+      env.BACKUP, env.KIB, env.FOLDERS, env.BACKUP_TAGS = backup.id, backup.kib, backup.folders, backup.tags
+      env.PARTS = backup.parts and lib.write_rows(values(map(backup.parts, function(part, node) return { node, part.id } end)))
+      env.OWN_PART, env.OWN_ID = backup.own_part, ((backup.parts or {})[backup.own_part or ""] or {}).id
+    end
     return env
   end,
 }
 
 m.job = func {
-  summary = "job(nodes, cluster_name, settings, node[, purpose]) → the input `job` of the actions",
-  call = function(nodes, name, settings, node, purpose)
+  summary = "job(nodes, cluster_name, settings, node[, purpose, machines, parts]) → the input `job` of the actions",
+  description = "`machines` can name further members. `parts`: member → the part of the backup that it gets, or \"-\".",
+  call = function(nodes, name, settings, node, purpose, machines, parts)
+    local others = to_map(filter(machines or list{}, function(other) return other ~= node end), function(other) return other end,
+                          function(other) return { address = nodes[other].address, part = (parts or {})[other] } end)
     return { node = node, project = settings.project or name, purpose = purpose, address = nodes[node].address,
-             checks = settings.restore_check, untested = settings.untested }
+             checks = settings.restore_check, untested = settings.untested, others = next(others) and others,
+             part = (parts or {})[node] }
+  end,
+}
+
+m.list_parts = func {
+  summary = "list_parts(cluster, name) → the machines of a backup: this member, and the others with files of its stack",
+  call = lib.list_parts,
+}
+
+m.list_fellows = func {
+  summary = "list_fellows(cluster, name[, keys]) → member → its answer, for this member and the others in its stack's swarm",
+  call = function(cluster, name, wanted)
+    local names = lib.facts(cluster, name).members or list{ name }
+    return to_map(names, function(other) return other end, function(other)
+      return filter(lib.facts(cluster, other), function(_, key) return not wanted or contains(wanted, key) end)
+    end)
+  end,
+}
+
+m.find_in_parts = func {
+  summary = "find_in_parts(cluster, name, key) → the first sentence under this key in the answers of app.list_parts, or nil",
+  call = function(cluster, name, key)
+    local node = find(concat(name, lib.list_parts(cluster, name)), function(one) return lib.facts(cluster, one)[key] ~= nil end)
+    return node and lib.locate_sentence(node, name, lib.facts(cluster, node)[key])
+  end,
+}
+
+m.find_repository_problem = func {
+  summary = "find_repository_problem(cluster, name) → why a machine of app.list_parts cannot use the repository, or nil",
+  call = function(cluster, name)
+    for _, node in ipairs(concat(name, lib.list_parts(cluster, name))) do
+      local problem = lib.read_backups(cluster, node).problem
+      if problem then return lib.locate_sentence(node, name, problem) end
+    end
   end,
 }
 
@@ -34,7 +75,8 @@ m.choose_source = func {
   summary = "choose_source(cluster) → the member whose data a backup copies, or nil",
   call = function(cluster)
     local name = solo.choose(cluster)
-    local has_data = cluster.leader == name or not cluster.leading[1] and lib.facts(cluster, name).has_files
+    local has_data = cluster.leader == name or not cluster.leading[1] and
+      any(lib.list_parts(cluster, name), function(node) return lib.facts(cluster, node).has_files end)
     return has_data and not memory.is_replaced(cluster.members[name]) and name or nil
   end,
 }
@@ -55,6 +97,9 @@ m.after_start = func {
     local after = copy(cluster)
     local member = after.members[name]
     member.role, member.why, member.faults = "leading", nil, nil
+    for _, other in ipairs(members.facts(member).members or {}) do
+      if other ~= name then after.members[other].role = "following" end
+    end
     return members.summarize(after)
   end,
 }
@@ -75,9 +120,11 @@ m.describe_new_failures = func {
 }
 
 m.list_spares = func {
-  summary = "list_spares(cluster, name) → the other members that answer, and have no container",
-  call = function(cluster, name)
-    return filter(cluster.down, function(other) return other ~= name and lib.facts(cluster, other).has_containers == false end)
+  summary = "list_spares(cluster, name[, except]) → the other members that answer, and have no container",
+  call = function(cluster, name, except)
+    return filter(cluster.down, function(other)
+      return other ~= name and lib.facts(cluster, other).has_containers == false and not contains(except or {}, other)
+    end)
   end,
 }
 

@@ -62,6 +62,12 @@ end
 -- https://github.com/moby/libnetwork/issues/2448; seen on Docker Engine 20.10.24
 lib.kept_port_advice = " After a power cut, Docker can keep a port that no container has. In that case, restart Docker."
 
+-- `filesystem`: its type, as findmnt or stat names it.
+function lib.is_own_disk(filesystem)
+  return contains({ "ext2", "ext3", "ext4", "ext2/ext3", "xfs", "btrfs", "zfs", "f2fs", "overlay", "overlayfs", "tmpfs" },
+                  filesystem or "")
+end
+
 function lib.some(items) return items[1] and items or nil end
 
 -- → the value of a reading of scripts/list.sh, or { problem }
@@ -69,6 +75,8 @@ function lib.read_listing(answer, why)
   if answer and answer.ok then return answer.value end
   return { problem = "quorate cannot list the backups: " .. (why or answer and trim(answer.stderr) or "no machine answers") }
 end
+
+function lib.read_backups(cluster, name) return lib.read_listing(seen(seen(cluster.state or {}, "backups") or {}, name)) end
 
 function lib.label(container, key)
   local value = (container.Config.Labels or {})["com.docker." .. key]
@@ -189,11 +197,15 @@ end
 
 -- The rows by which a machine remembers the data and the services of its last backup or restore. Each restore gives the data a
 -- new origin. `origins` has the machine's own, and that of the backup which it follows. `record`: that of the backup.
-function lib.list_known(layout, record, origins)
+-- `stack_rows`: from lib.list_stack_rows.
+function lib.list_known(layout, record, origins, stack_rows)
   local function list_rows(kind, names) return map(names, function(name) return { kind, name } end) end
   local broken = filter(record.expected, function(service) return not contains(record.services, service) end)
   local awaited = filter(layout.idle_data or list{}, function(row)
-    return contains(record.expected, string.match(row[2], "^[^:]*"))
+    local service = string.match(row[2], "^[^:]*")
+    if not stack_rows then return contains(record.expected, service) end
+    return contains(record.defined or record.expected, service) and
+      any(stack_rows, function(hold) return hold[4] == row[2] and hold[5] == row[3] end)
   end)
   local more = list{}
   for identity, name in pairs(layout.idle or {}) do
@@ -206,7 +218,12 @@ function lib.list_known(layout, record, origins)
   end
   return concat(list{ { "known", layout.project or "" }, concat("origins", origins) }, layout.data, awaited, more,
                 list_rows("runs", record.expected), list_rows("broken", broken), list_rows("stopped", lib.list_stopped(record)),
-                list_rows("compose", record.compose_files or list{}))
+                list_rows("compose", record.compose_files or list{}), stack_rows or list{})
+end
+
+-- Each machine of a stack remembers where all data is. The rows with the latest `since` count. `head`: its answer.
+function lib.list_stack_rows(ctx, head)
+  return head.stack and concat(list{ { "since", string.format("%015d", ctx.now()) } }, head.holds or list{})
 end
 
 -- The containers and volumes of a backup have the project's name in their names and labels. `saved` can be nil.
@@ -222,5 +239,11 @@ function lib.facts(cluster, name)
   local member = cluster.members[name or ""]
   return member and not member.unreachable and member.value or {}
 end
+
+-- The machines that a backup copies: this member, and the other ones with a task or with files of its stack.
+function lib.list_parts(cluster, name) return sorted(unique(concat(name, lib.facts(cluster, name).parts or list{}))) end
+
+-- A sentence of another member than the head names this member.
+function lib.locate_sentence(node, head, sentence) return (node ~= head and "On " .. node .. ": " or "") .. sentence end
 
 return lib

@@ -14,6 +14,7 @@ local function describe_test(backup)
 end
 
 local function describe_lacks(backup, newer)
+  if backup.missing then return "THE PART OF " .. text.names(backup.missing) .. ", which was deleted" end
   if not backup.lacks then return "not recorded" end
   local lacks = table.concat(backup.lacks, "; ")
   local is_repeated = #lacks > 20 and newer and lacks == table.concat(newer.lacks or {}, "; ")
@@ -34,6 +35,7 @@ m.describe_history = func {
         backup.bytes and text.bytes(backup.bytes) or "?", describe_test(backup),
         describe_lacks(backup, all[index - 1]) .. (backup.is_doubtful and ". It is DOUBTFUL" or ""))
     end
+    rows[#rows + 1] = all[1].nodes and "The newest backup has a part of " .. text.names(all[1].nodes, 20) .. ".\n"
     return { text = table.concat(rows) .. "To restore one of them, run app/restore with --input backup=ID.\n" }
   end,
 }
@@ -89,9 +91,11 @@ end
 local function write_orders(kept, doomed, orphans)
   local rows, is_kept = list{}, to_map(kept, "key", "id")
   local function delete(ids, from) for index = from, #ids do rows[#rows + 1] = { "delete", ids[index] } end end
-  for _, backup in ipairs(kept) do rows[#rows + 1] = { "keep", backup.id } end
+  for _, backup in ipairs(kept) do
+    for _, id in ipairs(concat(backup.id, backup.parts or list{})) do rows[#rows + 1] = { "keep", id } end
+  end
   delete(map(doomed, "id"), 1)
-  for _, backup in ipairs(doomed) do delete(is_kept[backup.key] and {} or backup.results, 1) end
+  for _, backup in ipairs(doomed) do delete(is_kept[backup.key] and {} or concat(backup.results, backup.parts or list{}), 1) end
   for _, backup in ipairs(kept) do delete(backup.results, 2) end
   delete(orphans, 1)
   return table.concat(unique(map(rows, function(row) return table.concat(row, "\t") .. "\n" end)))
@@ -129,8 +133,10 @@ m.plan_prune = func {
     local kept, doomed = divide(all, numbers, passed)
     if not doomed[1] then return { kept = "no backup is old enough" } end
     local span = doomed[2] and "from " .. doomed[#doomed].time .. " to " .. doomed[1].time or "of " .. doomed[1].time
+    -- A later part can belong to a backup that still runs.
+    local headless = filter(found.headless or list{}, function(part) return part.at < passed.at and not part.own_tag end)
     return { loss = count_of(doomed, "backup") .. " " .. span, notes = list_notes(kept, doomed, passed),
-             orders = write_orders(kept, doomed, found.orphans) }
+             orders = write_orders(kept, doomed, concat(found.orphans, map(headless, "id"))) }
   end,
 }
 

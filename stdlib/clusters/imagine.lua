@@ -76,15 +76,31 @@ local function promote_too(c, heir)
   c.members[heir].role, c.members[heir].upstream = "leading", nil
 end
 
+-- An instance that spans several members needs the data of each. An empty machine takes the place of the lost one.
+local function lose_part(c, member)
+  for _, other in ipairs(members.names(c, members.works)) do stop(c, other) end
+  members.copy_data(c.members[member], { position = 0 })
+end
+
+local function imagine_part_losses(c)
+  local holders = members.names(c, function(m) return members.works(m) and not members.is_empty(c, m) end)
+  return map(holders[2] and take(holders, most_states) or list{}, function(member)
+    local loss = fault(c, "part-lost", member .. " is lost" .. describe_backup(c), list{ member }, lose_part)
+    loss.may_be_refused, loss.lost, loss.are_replaced = true, list{ list{ member } }, true
+    return loss
+  end)
+end
+
 imagine.imagine_faults = func {
   summary = "imagine_faults(state) → the faults for check --live",
   call = function(state)
     local c, faults = state[name], list{}
     if c.unknown[1] then return nil, "the role of " .. c.unknown[1] .. " is unknown" end
     if not c.leader then return nil, c.is_solo and "it does not run on one machine now" or "it has no single leader now" end
-    local heirs = filter(c.following, function(member) return c.members[member].eligible ~= false end)
+    local heirs = filter(c.following, function(member) return not c.is_solo and c.members[member].eligible ~= false end)
     local size = count(c.members)
-    if c.following[1] then
+    if c.is_solo then faults = imagine_part_losses(c) end
+    if c.following[1] and not c.is_solo then
       local names = c.kind == "primary" and c.following or members.names(c, members.works)
       faults[1] = fault(c, "member-down", c.kind == "primary" and "a follower stops" or "a member stops", names, stop)
     end
@@ -105,7 +121,7 @@ imagine.imagine_faults = func {
       split.repair, split.may_be_refused = nil, true
       faults[#faults + 1] = split
     end
-    local title = c.is_solo and c.leader .. " is lost" or "all are lost"
+    local title = c.is_solo and not c.following[1] and c.leader .. " is lost" or "all are lost"
     local all_lost = fault(c, "all-lost", title .. describe_backup(c), list{ c.leader }, lose_all)
     if (sides.find_backup(c) or {}).is_on_members then
       all_lost.id, all_lost.title, all_lost.may_be_refused = "data-lost", "all data is lost" .. describe_backup(c), true

@@ -57,6 +57,8 @@ functions.changes_since = func {
       if now.condition ~= "unknown" then
         local text, kind = describe_change(name, was, now)
         local starts = (situation.explained or {})[name] -- false: a step stops the member, which does not explain a start
+        -- One start runs a solo cluster on all its machines.
+        if c.is_solo and c.members[name].role == "following" and (situation.explained or {})[c.leader] then starts = true end
         if text and not starts and (starts == nil or kind == "start") then changes[kind] = changes[kind] or text end
       end
     end

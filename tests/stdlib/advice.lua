@@ -26,11 +26,14 @@ local exceptions = {
   { "stdlib/swarm/lib/scheduler.lua", "Remove the constraint" },
   -- This replaces a constraint, too.
   { "stdlib/swarm/lib/placement.lua", "--constraint-add node.id==" },
+  -- A person releases a hold, and the text says that the service then starts empty.
+  { "stdlib/app/lib/services.lua", "--constraint-rm node.id==held" },
   -- Docker refuses this while a service uses the network, and the advice creates it again.
   { "stdlib/swarm/lib/overlay_mtu.lua", "docker network rm" },
   -- These texts are scripts that actions run.
   { "stdlib/swarm/lib/folder_exchange.lua", "rm -rf" },
   { "stdlib/swarm/lib/engine_control.lua", "rm -rf" },
+  { "stdlib/app/lib/blocks.lua", "docker volume rm" },
   { "stdlib/app/actions/stop.lua", "xargs -r docker rm" },
   { "stdlib/app/actions/finish.lua", "restore/data restore/quorate" },
 }

@@ -96,14 +96,16 @@ test("each project with data gets a cluster, and all other data is named", funct
     container("c", "watch", "", "bind true /var/run/docker.sock", "bind false /") .. container("d", "", "", "bind true /opt/d") ..
     container("e", "known", "", "volume true /v") .. container("f", "", "shop", "volume true /v") ..
     "volume\tdown\nvolume\tblog\n"
-  local function propose(size)
-    return app.propose_clusters(list{ { node = "n", stdout = stdout .. "engine\t" .. size .. "\n" } },
+  local function propose(engine, other)
+    return app.propose_clusters(list{ { node = "n", stdout = stdout .. "engine\t" .. engine .. "\n" }, other },
                                 list{ { name = "k", members = list{ "n" }, with = { project = "known" } },
                                       { name = "blog", members = list{ "other" }, with = {} } })
   end
   same("blog proxy shop", table.concat(E.map(propose(1).clusters, "name"), " "))
-  same("blog proxy", table.concat(E.map(propose(3).clusters, "name"), " "))
-  assert(table.concat(propose(3).gaps, "|"):find(": shop|.*: down|.*: d$"))
+  same("blog proxy", table.concat(E.map(propose("0\tfalse\tid").clusters, "name"), " "))
+  local spread = propose("0\tfalse\tid", { node = "m", stdout = "engine\t2\ttrue\tid\n" })
+  same("m n", table.concat(spread.clusters[3].members, " "))
+  assert(table.concat(propose("0\tfalse\tid").gaps, "|"):find(": shop|.*: down|.*: d$"))
   has(propose(1).notes[1], ": watch")
 end)
 

@@ -31,6 +31,17 @@ test("a choice counts the commits of each side since the fork, and begins with t
   same("b a", table.concat(sides.order(c, names), " "), "an empty server")
 end)
 
+test("the start of a solo cluster explains the start of its other machines, and of no replica", function()
+  local function change(is_solo, explained)
+    local c = { is_solo = is_solo, leader = "a", members = { a = { role = "leading" }, b = { role = "following" } } }
+    local down = { condition = "down" }
+    return load_file "situation.lua".changes_since.call(c, { members = { a = down, b = down }, explained = explained }).start
+  end
+  same(nil, change(true, { a = true }))
+  same("b runs now", change(false, { a = true }))
+  same("a leads now", change(true, { a = false }))
+end)
+
 test("an outage lacks one leader, its majority or its writes", function()
   local function has_outage(kind, a, b, c)
     return functions.has_outage.call{ kind = kind, members = { a = a, b = { role = b }, c = { role = c } } }

@@ -92,6 +92,13 @@ test("a crash loop is a fault while a task runs, until a task has lived clearly 
   same("node1", swarm.service_health(s, "web").nodes[1])
 end)
 
+test("repair waits for a task that runs after a few quick crashes, and for no other loop", function()
+  local function wait(tasks) return swarm.tasks_missing.when({ swarm = observe(tasks) }, ago(0))[1].wait end
+  same("75s", wait{ running(1, 1, 5), crashes() }.timeout)
+  same(nil, wait{ task(1, "ready", "ready", 1), crashes() })
+  same(nil, wait{ running(1, 1, 100), crashed(700, 200), crashed(500, 200), crashed(300, 200) })
+end)
+
 test("a task that has just ended with its engine is only being replaced", function()
   local function after_start(seconds)
     local stopped = task(1, "failed", "shutdown", 9000, { life = 8998, err = "task: non-zero exit (1)" })

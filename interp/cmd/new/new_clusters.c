@@ -5,6 +5,7 @@
 #include "runbook/site/health.h"
 #include "runbook/site/system.h"
 #include "session/discovery.h"
+#include "ui/plan/screen.h"
 #include "ui/terminal/out.h"
 #include "ui/terminal/para.h"
 #include "value/file.h"
@@ -43,6 +44,12 @@ static const char *choose_name(struct app *c, const struct val *cluster, const s
     return name;
 }
 
+static const struct val *list_members(struct arena *a, const struct val *cluster) {
+    struct val *alone = val_list_new(a);
+    val_list_add(a, alone, val_get(cluster, "member"));
+    return val_get(cluster, "members") ? val_get(cluster, "members") : alone;
+}
+
 static void add_entry(struct app *c, struct val *entries, const struct val *cluster, const struct val *members,
                       const struct val *shared) {
     struct arena *a = c->arena;
@@ -50,7 +57,9 @@ static void add_entry(struct app *c, struct val *entries, const struct val *clus
     val_map_set_all(a, with, shared);
     val_map_set_all(a, with, val_get(cluster, "with"));
     val_map_set_text(a, entry, "system", discovery_system(c));
-    val_map_set(a, entry, "members", members);
+    val_map_set(a, entry, "members", val_get(cluster, "members") ? val_get(cluster, "members") : members);
+    if (val_get(cluster, "needs") && (!c->site || site_has_engines(c->site)))
+        val_map_set(a, entry, "needs", val_get(cluster, "needs"));
     val_map_set(a, entry, "with", with);
     val_map_set(a, entries, choose_name(c, cluster, entries), entry);
 }
@@ -94,17 +103,21 @@ struct new_clusters new_clusters_find(struct search *s) {
     const struct val *clusters = val_get(result.found, "clusters");
     struct val *logins = val_map_new(a), *entries = val_map_new(a);
     for (size_t i = 0; i < val_len(clusters); i++) {
-        const struct machine *m = machine_named(&s->all, val_get_str(val_at(clusters, i), "member", ""));
-        val_map_set_text(a, logins, m->name, describe_login(a, m));
+        const struct val *members = list_members(a, val_at(clusters, i));
+        for (size_t k = 0; k < val_len(members); k++) {
+            const struct machine *m = machine_named(&s->all, val_cstr(val_at(members, k)));
+            val_map_set_text(a, logins, m->name, describe_login(a, m));
+        }
     }
     result.setup = val_len(logins) ? discovery_describe_setup(c, val_get(result.found, "needs"), logins) : NULL;
     for (size_t i = 0; result.setup && i < val_len(clusters); i++) {
         struct machine *m = machine_named(&s->all, val_get_str(val_at(clusters, i), "member", ""));
-        m->group = val_get_str(result.setup, "group", "");
+        const char *group = val_get_str(result.setup, "group", "");
         if (val_len(logins) > 1)
-            m->group = arena_printf(a, "%s_%s", m->group, make_identifier(a, m->name));
-        const struct val *members = val_printf(a, "${{ site.groups.%s }}", m->group);
-        add_entry(c, entries, val_at(clusters, i), members, val_get(result.setup, "with"));
+            group = arena_printf(a, "%s_%s", group, make_identifier(a, m->name));
+        if (!val_get(val_at(clusters, i), "members"))
+            m->group = group;
+        add_entry(c, entries, val_at(clusters, i), val_printf(a, "${{ site.groups.%s }}", group), val_get(result.setup, "with"));
     }
     result.entries = entries;
     return result;
@@ -133,8 +146,12 @@ void new_clusters_describe(struct app *c, const struct new_clusters *n, struct b
     for (size_t i = 0; i < val_len(n->entries); i++) {
         const char *name = n->entries->map.pairs[i].key, *own = val_get_str(val_at(clusters, i), "name", "");
         const char *origin = strcmp(name, own) ? arena_printf(c->arena, ", for %s", own) : "";
+        const struct val *members = list_members(c->arena, val_at(clusters, i));
+        struct val *names = val_map_new(c->arena);
+        for (size_t k = 0; k < val_len(members); k++)
+            val_map_set(c->arena, names, val_cstr(val_at(members, k)), val_null());
         para_line(out, c->style, 2, 4, LOOK_PLAIN,
-                  arena_printf(c->arena, "%s%s on %s", name, origin, val_get_str(val_at(clusters, i), "member", "")));
+                  arena_printf(c->arena, "%s%s on %s", name, origin, names_text(c->arena, names)));
     }
     add_sentences(c, val_get(n->found, "gaps"), out);
     add_sentences(c, val_get(n->found, "notes"), out);
@@ -226,12 +243,12 @@ struct new_clusters new_clusters_find_more(struct app *c) {
         const struct val *member = val_get(val_at(clusters, i), "member"), *neighbour = find_written(c, val_cstr(member));
         const struct val *written = val_get(neighbour ? neighbour : find_written(c, NULL), "with");
         const struct val *names = val_get(found, "shared");
-        struct val *shared = val_map_new(a), *alone = val_list_new(a);
+        const struct val *own = list_members(a, val_at(clusters, i));
+        struct val *shared = val_map_new(a);
         for (size_t k = 0; k < val_len(names); k++)
             if (val_get(written, val_cstr(val_at(names, k))))
                 val_map_set(a, shared, val_cstr(val_at(names, k)), val_get(written, val_cstr(val_at(names, k))));
-        val_list_add(a, alone, member);
-        add_entry(c, entries, val_at(clusters, i), neighbour ? val_get(neighbour, "members") : alone, shared);
+        add_entry(c, entries, val_at(clusters, i), neighbour ? val_get(neighbour, "members") : own, shared);
     }
     return (struct new_clusters){.found = found, .entries = entries};
 }

@@ -4,9 +4,4 @@
 set -e
 . ./lib/leftovers.sh # include
 
-find_folders
-lock_work
-cd "$work"
-remove_leftovers
-echo "$RUN" >owner
-sync owner
+claim_work

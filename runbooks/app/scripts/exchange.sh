@@ -5,6 +5,8 @@ set -e
 . ./lib/machine.sh # include
 . ./lib/listing.sh # include
 
+# app.finish reads the file.
+name_copy() { printf '%s\n' "$*" | tee -a copies; }
 mark() { sync -f "$(find_existing "$target")"; : >"$switch/$1-$number"; sync -f "$switch"; }
 has_mark() { [ -e "$switch/$1-$number" ]; }
 
@@ -22,7 +24,7 @@ has_data() { has_content "$1" ! \( -name lost+found -type d -empty \); }
 set_aside() {
   intruder=$target${1+/$1} aside=${new%-new-*}-between-$started
   if is_folder "$intruder" && rmdir "$intruder" 2>/dev/null; then return 0; fi
-  exists "$aside" || echo "Files have appeared in $target during a break of the restore. They are in $aside."
+  exists "$aside" || name_copy "Files have appeared in $target during a break of the restore. They are in $aside."
   [ $# = 0 ] || mkdir -p "$aside"
   mv -T "$intruder" "$aside${1+/$1}"
 }
@@ -94,7 +96,8 @@ exchange() {
   carry "$kept" "$target"
   sync -f "$(find_existing "$target")"
   exists "$kept" || return 0
-  if [ "$volume" = - ]; then echo "The former $target is in $kept."; else echo "The volume $volume has the former data."; fi
+  [ "$volume" = - ] || { name_copy "The volume $volume has the former data."; return; }
+  name_copy "The former $target is in $kept."
 }
 
 # Clients can have written into the restored data, so it stays.
@@ -142,7 +145,8 @@ if [ -e "$switch/rows" ] && { [ "${REVERTS-}" ] || [ -e staged ]; }; then
 fi
 [ -z "${REVERTS-}" ] || exit 0
 if [ -e staged ]; then
-  rm -f fetched "$switch"/kept-* "$switch"/cleared-* "$switch"/compared-* # the tree shares its files with production from here on
+  rm -f fetched # the tree shares its files with production from here on
+  rm -f copies "$switch"/kept-* "$switch"/cleared-* "$switch"/compared-*
   sync -f .
   mv staged "$switch/rows"
   sync -f .

@@ -20,17 +20,29 @@ split_snapshots() {
 
 # Reads the list of restic, and prints the rows for stdlib/app/lib/history.lua. restic 0.17 has added the size.
 print_entries() {
-  sed 's/"short_id":"[0-9a-f]*"}/&\n/g' | awk -v results="$SERIES+test" '
+  sed 's/"short_id":"[0-9a-f]*"}/&\n/g' | awk -v series="$SERIES" '
     function find(key, value) {
       return match($0, "\"" key "\":" value) ? substr($0, RSTART + length(key) + 3, RLENGTH - length(key) - 3) : ""
     }
     function text(key, quoted) { quoted = find(key, "\"[^\"]*\""); return substr(quoted, 2, length(quoted) - 2) }
     /"short_id"/ {
+      host = text("hostname")
+      if (host == series) kind = "backup"
+      else if (host == series "+test") kind = "result"
+      else if (index(host, series "@") == 1) kind = "part" substr(host, length(series) + 1)
+      else next
       tags = find("tags", "\\[(\"([^\"\\\\]|\\\\.)*\",?)*")
       gsub(/","/, "\t", tags)
-      print "entry\t" (text("hostname") == results ? "result" : "backup") "\t" text("id") "\t" text("time") "\t" \
-        find("total_bytes_processed", "[0-9]+") "\t" substr(tags, 3, length(tags) - 3)
+      print "entry\t" kind "\t" text("id") "\t" text("time") "\t" find("total_bytes_processed", "[0-9]+") "\t" \
+        substr(tags, 3, length(tags) - 3)
     }'
+}
+# print_parts TAGS: only the head has the names of their hosts.
+print_parts() {
+  parts=$(ask snapshots --json --tag "$1")
+  printf '%s\n' "$parts" | grep -qE '^(\[|null)' ||
+    refuse "restic cannot list the parts of the backups: $(printf '%s\n' "$parts" | cut -f 2- | head -n 1)"
+  printf '%s\n' "$parts" | print_entries
 }
 choose() { printf '%s\n' "$snapshots" | grep -m "$1" -e "$2" | cut -d ' ' -f 2-; }
 
@@ -54,6 +66,7 @@ snapshots=$(printf '%s\n' "$answer" | split_snapshots)
 print_row snapshots "[$(choose 2 '"tags":[^]]*"verified"' | paste -sd ,)]"
 print_row doubtful "[$(choose 1 '"tags":[^]]*"doubtful"')]"
 [ -z "${LISTS_ALL-}" ] || printf '%s\n' "$answer" | print_entries
+[ -z "${LISTS_ALL-}" ] || case $snapshots in *'"pause='*) print_parts part ;; esac
 [ "${BACKUP-}" ] || exit 0
 # restic 0.15.0 and 0.15.1 ignore --host and --tag in `dump latest` (https://github.com/restic/restic/issues/4211).
 if [ "$BACKUP" = latest ]; then
@@ -62,4 +75,6 @@ else
   chosen=$(choose 1 "\"id\":\"$BACKUP")
   print_row wanted "[$chosen]"
 fi
+pause=$(printf '%s\n' "$chosen" | sed -nE 's/.*"tags":[^]]*"(pause=[0-9]+)".*/\1/p')
+[ -z "$pause" ] || [ "${LISTS_ALL-}" ] || print_parts "part,$pause"
 [ -z "$chosen" ] || ask dump "$(printf '%s\n' "$chosen" | sed -E 's/.*"id":"([0-9a-f]+)".*/\1/')" /quorate/contents

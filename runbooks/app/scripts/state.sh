@@ -36,13 +36,15 @@ needs$tab{{.}}/.env{{end}}$(list_files config_files)$(list_files environment_fil
 
 print_services() {
   [ "$is_manager" = true ] || return 0
+  docker node ls --format "node$tab{{.ID}}$tab{{.Hostname}}" || return
   ids=$(docker service ls -q -f "label=com.docker.stack.namespace=$APP") || return
   [ "$ids" ] || return 0
   docker service inspect $ids -f "{{\$name := .Spec.Name}}service$tab{{\$name}}$tab{{json .Spec.Mode}}$tab\
-{{with .Spec.TaskTemplate}}{{with .RestartPolicy}}{{.Condition}}{{end}}{{range .ContainerSpec.Mounts}}
+{{with .Spec.TaskTemplate.RestartPolicy}}{{.Condition}}{{end}}$tab{{.ID}}{{range .Spec.TaskTemplate.ContainerSpec.Mounts}}
 mount$tab{{\$name}}$tab{{.Type}}$tab{{.Source}}$tab{{.Target}}$tab{{.ReadOnly}}
-{{if eq (print .Type) \"volume\"}}uses{{else}}needs{{end}}$tab{{.Source}}{{end}}{{end}}" || return
-  docker service ps --no-resolve --no-trunc -f desired-state=running --format "task$tab{{.Node}}$tab{{.Error}}" $ids
+{{if eq (print .Type) \"volume\"}}uses{{else}}needs{{end}}$tab{{.Source}}{{end}}" || return
+  docker service ps --no-resolve --no-trunc $ids \
+    --format "task$tab{{.Node}}$tab{{.Error}}$tab{{.Name}}$tab{{.DesiredState}}$tab{{index (split .CurrentState \" \") 0}}"
 }
 
 list_rows() { printf '%s\n' "$rows" | sed -n "s/^$1$tab\\(.\\)/\\1/p" | sort -u; }
@@ -69,7 +71,7 @@ needs$tab{{or (index .Options \"device\") .Mountpoint}}"
 
 print_path() {
   if facts=$(stat -L -c "%F$tab%m" "$1" 2>&1); then
-    facts=$facts$tab$(read_identity "$1")$tab$(stat -L -c %d:%i "$1")
+    facts=$facts$tab$(read_identity "$1")$tab$(stat -L -c %d:%i "$1")${node_id:+$tab$(stat -f -c %T "$1")}
   else
     case $facts in *'No such file'*) facts=missing ;; *) facts=unreadable ;; esac
   fi
@@ -117,7 +119,8 @@ print_all() {
     print_row unmounted "$point"
     q_list_mounted | grep -F "$point/" | sed "s/^/disk$tab/"
   done
-  [ ! -e "$home/switch" ] || print_row restoring
+  [ ! -e "$home/switch" ] || print_row restoring "$(cat "$home/switch/manager" 2>/dev/null)"
+  print_row swarm "$swarm_state" "$managers" "$(sed -n 's/^btime //p' /proc/stat)"
   print_other_projects
   print_removed
   print_seen
@@ -130,8 +133,9 @@ print_all() {
 }
 
 command -v docker >/dev/null || refuse "Docker is not installed" "Install Docker and restic."
-IFS='|' read -r is_manager node_id root <<END || true
-$(docker info -f '{{.Swarm.ControlAvailable}}|{{.Swarm.NodeID}}|{{.DockerRootDir}}' 2>/dev/null)
+IFS='|' read -r is_manager node_id swarm_state managers root <<END || true
+$(docker info -f '{{with .Swarm}}{{.ControlAvailable}}|{{.NodeID}}|{{.LocalNodeState}}|'\
+'{{range .RemoteManagers}}{{.NodeID}} {{end}}{{end}}|{{.DockerRootDir}}' 2>/dev/null)
 END
 [ "$root" ] || refuse "Docker does not answer" "Run systemctl start docker. If this fails, read journalctl -u docker."
 use_root "$root"

@@ -1,6 +1,6 @@
 local machine, obstacles, stack = library "app/machine", library "app/obstacles", library "app/stack"
 local decision, images, text = library "app/decision", library "app/images", library "common/text"
-local lib = library "app"
+local lib, nodes = library "app", library "app/nodes"
 
 local network_settings = { "Driver", "IPAM", "Options", "Labels", "Internal", "Attachable", "EnableIPv6", "EnableIPv4" }
 
@@ -31,7 +31,7 @@ end
 
 -- The services and the Compose files that the project has got since the backup. → sentences
 local function describe_additions(m, record)
-  local present, notes = filter(m:list(), lib.is_current), list{}
+  local present, notes = filter(m:list_all(), lib.is_current), list{}
   local saved_services, saved_files = map(record.containers, "service"), list_config_files(record.containers)
   local services = filter(unique(map(filter(present, lib.is_up), "service")), function(service)
     return not contains(saved_services, service) and not contains(record.expected, service)
@@ -44,37 +44,48 @@ local function describe_additions(m, record)
   return notes
 end
 
+-- → { notes, doubt }
+local function prepare_machine(m, had_data)
+  local record = m:read_record()
+  for name, volume in pairs(record.volumes) do
+    if not m:get("/volumes/" .. name) then
+      m:post("/volumes/create", { Name = name, Driver = volume.Driver, DriverOpts = volume.Options, Labels = volume.Labels },
+             "create the volume " .. name)
+    end
+  end
+  local difference, lacks = decision.make(m, record.layout)
+  local full = filter(record.layout.places, function(place) return place.is_written and place.has_files end)
+  local names = map(full, function(place) return place.volume or place.target end)
+  local newer = names[1] and not had_data and m.job.node .. " has files in " .. text.few_names(names) ..
+    ", which can be newer than the backup. The restore moves them aside. " or ""
+  local where = m.head.job.others and "On " .. m.job.node .. ": " or ""
+  return { notes = list{ difference and where .. difference },
+           doubt = newer .. (lacks ~= "" and where .. lacks or "") .. images.describe_others(record) }
+end
+
 return action(machine.declare {
-  summary = "Check that the fetched backup fits this machine, decide what happens to each path, and create the networks, " ..
+  summary = "Check that the fetched backup fits its machines, decide what happens to each path, and create the networks, " ..
     "volumes and secrets that are missing",
   describe = "check ports and mounts, and create missing networks and volumes",
-  inputs = { had_data = { type = "boolean", required = true, description = "whether the plan has named this machine's data" } },
+  inputs = { had_data = { type = "boolean", required = true, description = "whether the plan has named this machine's data" },
+             others_with_data = { type = "list", default = list{}, description = "the other machines for which it has" } },
   outputs = { doubt = "what a person must decide, or empty", kept = "what differs from the backup" },
   run = function(ctx, with, m)
-    local record = m:read_record()
-    local turned = obstacles.refuse(m, record)
-    local obstacle = record.stack and stack.find_obstacle(m, record)
+    local record = m:read_whole()
+    local notes = m:collect(function(own) return obstacles.refuse(own, own:read_record()) end)
+    local obstacle = record.stack and (stack.find_obstacle(m, record) or nodes.find_obstacle(m))
     if obstacle then ctx.fail("On " .. with.job.node .. ": " .. obstacle) end
-    local notes = concat(turned, record.stack and stack.prepare(m, record) or list{})
+    notes = concat(notes, record.stack and stack.prepare(m, record) or list{})
     for name, network in pairs(record.networks) do
       if not m:get("/networks/" .. name) then notes[#notes + 1] = create_network(m, name, network) end
     end
-    for name, volume in pairs(record.volumes) do
-      if not m:get("/volumes/" .. name) then
-        m:post("/volumes/create", { Name = name, Driver = volume.Driver, DriverOpts = volume.Options, Labels = volume.Labels },
-               "create the volume " .. name)
-      end
-    end
-    local difference, lacks = decision.make(m, record.layout)
-    for _, note in ipairs(concat(list{ difference }, describe_additions(m, record))) do
+    local results = values(m:each(function(own)
+      return prepare_machine(own, own == m and with.had_data or contains(with.others_with_data, own.job.node))
+    end))
+    for _, note in ipairs(concat(concat(table.unpack(map(results, "notes"))), describe_additions(m, record))) do
       notes[#notes + 1] = note
       ctx.log(note)
     end
-    local full = filter(record.layout.places, function(place) return place.is_written and place.has_files end)
-    local names = map(full, function(place) return place.volume or place.target end)
-    local newer = names[1] and not with.had_data and with.job.node .. " has files in " .. text.few_names(names) ..
-      ", which can be newer than the backup. The restore moves them aside. " or ""
-    return { kept = table.concat(notes, "\n"),
-             doubt = newer .. lacks .. replace_lost_networks(m, record) .. images.describe_others(record) }
+    return { kept = table.concat(notes, "\n"), doubt = table.concat(map(results, "doubt")) .. replace_lost_networks(m, record) }
   end,
 })

@@ -66,26 +66,31 @@ local function list_patience(ctx, containers)
   return rows
 end
 
-local function write_summary(m, record, lacking, doubt)
-  local head = { "backup", 1, m.ctx.run.id, m.job.node, m.job.address or "", m.root, record.layout.project or "", m.job.project }
-  local rows = concat(list{ head }, map(lacking, function(what) return { "lacks", what } end))
-  rows[#rows + 1] = doubt and { "doubt", doubt }
-  rows[#rows + 1] = not record.containers[1] and "only_files" or nil
-  return rows
+local function write_summary(m, format, layout, lacking)
+  local head = { "backup", format, m.ctx.run.id, m.job.node, m.job.address or "", m.root, layout.project or "", m.job.project }
+  return concat(list{ head }, map(lacking, function(what) return { "lacks", what } end))
 end
 
--- `files`: the rows of some files for scripts/copy.sh. → the name and the text of each of its files
-local function list_orders(ctx, record, origins, files)
+-- `files`: name → rows
+local function write_files(m, folder, files)
+  local words = values(map(files, function(rows, name)
+    return list{ name, type(rows) == "string" and rows or lib.write_rows(rows) }
+  end))
+  m:run_script([[cd "$1"; shift; while [ $# != 0 ]; do printf %s "$2" >"$1"; shift 2; done]], folder, table.unpack(words))
+end
+
+-- Swarm kills a task whose health check asks a paused one, so all tasks of a stack pause. → the files for scripts/lib/passes.sh
+local function list_orders(m, record)
   local layout = record.layout
   local writers = filter(record.containers, function(container)
-    return any(container.Mounts, function(mount) return mount.RW and layout.sources[mount.Name or mount.Source] ~= nil end)
+    return record.stack ~= nil or
+      any(container.Mounts, function(mount) return mount.RW and layout.sources[mount.Name or mount.Source] ~= nil end)
   end)
-  files.writers, files.patience, files.written = map(writers, "Id"), list_patience(ctx, writers), keys(layout.written)
+  local files = { writers = map(writers, "Id"), patience = list_patience(m.ctx, writers), written = keys(layout.written) }
   -- A site can have a copy of the backup of 0.8.0, whose script reads these.
   files.images, files.healthy = unique(map(record.containers, "Image")), map(files.patience, function(row) return row[1] end)
-  files.known, files.origin = lib.list_known(layout, record, origins), take(origins, 1)
   files.expected = concat(layout.ids, values(map(layout.written, function(identity, path) return identity .. " " .. path end)))
-  return concat(table.unpack(values(map(files, function(rows, name) return list{ name, lib.write_rows(rows) } end))))
+  return files
 end
 
 -- In a project that quorate has never seen running, these containers were stopped together. A job has ended earlier.
@@ -104,7 +109,8 @@ local function list_services(member, containers, defined, accept_new)
   local seen_running = unique(concat(member.expected, is_unseen and list_last_stopped(containers) or list{}))
   local expected = filter(seen_running, function(service)
     local own = filter(containers, function(container) return container.service == service end)
-    return any(own, lib.is_up) or not (accept_new and member.runs) and (not defined or defined[service])
+    local is_up = any(own, lib.is_up) or member.stack and contains(member.working or {}, service)
+    return is_up or not (accept_new and member.runs) and (not defined or defined[service])
   end)
   return expected, filter(expected, function(service)
     if member.runs then return not contains(member.failing or {}, service) end
@@ -113,48 +119,110 @@ local function list_services(member, containers, defined, accept_new)
   end)
 end
 
+local function has_changed(member, with)
+  local has_other_data = member.replaced or member.unused or member.emptied or member.crashed or member.left
+  return member.refusal or (member.doubt or has_other_data and not with.accept_new) and not with.doubt
+end
+
+-- A task without data may move to another member meanwhile.
+local function check_plan(m, with, members)
+  local is_unplanned = any(members, function(member, name) return member.has_data and not m.all[name] end) or
+    any(with.member.holds or {}, function(row) return not m.all[row[2]] end)
+  local is_lacking = any(m.all, function(_, name) return not (members[name] or {}).layout end)
+  if is_unplanned or is_lacking or not any(members, "has_files") or
+    any(m.all, function(_, name) return has_changed(members[name], with) end) then
+    m.ctx.fail("The application has changed since the plan. Start this runbook again")
+  end
+end
+
+-- → the record of this machine without the services, and the lacks and paths that only it knows
+local function read_machine(m, member, objects)
+  local layout = copy(member.layout)
+  local containers = map(layout.ids, function(id) return read_container(m, id) end)
+  local defined = definitions.record(m, layout, containers)
+  local image_users, digests = images.record(m, containers)
+  local record = { containers = containers, layout = layout, stack = objects and stack.record(m, objects, containers),
+                   networks = objects and objects.portable.networks or read_networks(m, containers), volumes = {},
+                   architecture = m.info.Architecture, address = m.job.address, digests = digests,
+                   compose_files = unique(defined.compose_files) }
+  for _, name in ipairs(layout.volumes) do record.volumes[name] = get_present(m, "/volumes/" .. name) end
+  record.tool_volumes = keys(filter(record.volumes, function(volume)
+    return defined.volumes[(volume.Labels or {})["com.docker.compose.volume"] or ""]
+  end))
+  return { record = record, defined = defined, image_users = image_users, lacking = list_lacking(m, member, containers) }
+end
+
+local function list_compose_lacks(record, defined)
+  for _, name in ipairs(lib.list_lost_networks(record)) do
+    defined.lacking["the settings of the network " .. name] = "it was removed while its containers were stopped"
+  end
+  local lacking = lib.list_reasons(defined.lacking)
+  for _, service in ipairs(not record.stack and record.containers[1] and record.expected or {}) do
+    local has_container = any(record.containers, function(container) return container.service == service end)
+    lacking[#lacking + 1] = not has_container and "the service " .. service .. " and its image (it has no container)" or nil
+  end
+  return lacking
+end
+
+-- `common`: the files that all machines get. `more`: further rows of the summary
+local function write_machine(m, member, found, common, more)
+  local record = found.record
+  local files = list_orders(m, record)
+  for name, rows in pairs(common) do files[name] = rows end
+  local lacking = concat(found.lacking, list_compose_lacks(record, found.defined))
+  files.summary = concat(write_summary(m, 1, record.layout, lacking), more)
+  files["image-users"], files.planned = found.image_users, member.paths
+  files.paths = member.paths .. lib.write_rows(map(found.defined.paths, function(path) return { "path", path } end))
+  m:write(m.work .. "/quorate/record.json", json.encode(record, { indent = true }))
+  write_files(m, m.work, files)
+end
+
+-- A restore needs a machine for each part with `data`.
+local function write_head(m, parts, members, whole, more)
+  local rows = values(map(parts, function(found, name)
+    local layout, own = found.record.layout, m.all[name]
+    local has_data = any(layout.places, "is_mounted") or any(members[m.job.node].holds, function(row) return row[2] == name end)
+    return { "part", name, has_data and "data" or "other", own.job.address or "", own.root }
+  end))
+  whole.parts = keys(parts)
+  m:write(m.work .. "/head/quorate/record.json", json.encode(whole, { indent = true }))
+  m:write(m.work .. "/head/quorate/objects.json", swarm.to_sorted_json(whole.stack.objects))
+  write_files(m, m.work .. "/head", { summary = concat(write_summary(m, 2, {}, list{}), rows, more) })
+end
+
 return action(machine.declare {
-  summary = "Write the definitions and the secrets of an application into a private folder on its machine",
+  summary = "Write the definitions and the secrets of an application into a private folder on each of its machines",
   describe = "record the containers, networks, volumes and secrets",
   inputs = { member = { type = "map", required = true, description = "from app.facts" },
+             members = { type = "map", description = "the same for each member of a stack, from app.list_fellows" },
              follows = { type = "string", description = "the origin of the newest backup" },
              accept_new = { type = "boolean", default = false, description = "as in app/backup" },
              doubt = { type = "string", description = "why the plan calls the snapshot doubtful" } },
   run = function(ctx, with, m)
-    local member = with.member
-    local has_changed = member.replaced or member.unused or member.emptied or member.crashed
-    local has_doubt = member.doubt or has_changed and not with.accept_new
-    if not member.has_files or member.refusal or has_doubt and not with.doubt then
-      ctx.fail("The application has changed since the plan. Start this runbook again")
-    end
-    local layout = copy(member.layout)
-    local containers = map(layout.ids, function(id) return read_container(m, id) end)
-    local defined = definitions.record(m, layout, containers)
-    local expected, services = list_services(member, containers, defined.services, with.accept_new)
-    local objects, unsaved = stack.record(m, containers, m.work .. "/quorate")
-    local image_users, digests = images.record(m, containers)
-    local record = { containers = containers, services = services, expected = expected, layout = layout, stack = objects,
-                     networks = objects and objects.objects.networks or read_networks(m, containers), volumes = {},
-                     architecture = m.info.Architecture, address = with.job.address, digests = digests,
-                     compose_files = unique(defined.compose_files) }
-    for _, name in ipairs(layout.volumes) do record.volumes[name] = get_present(m, "/volumes/" .. name) end
-    record.tool_volumes = keys(filter(record.volumes, function(volume)
-      return defined.volumes[(volume.Labels or {})["com.docker.compose.volume"] or ""]
-    end))
-    for _, name in ipairs(lib.list_lost_networks(record)) do
-      defined.lacking["the settings of the network " .. name] = "it was removed while its containers were stopped"
-    end
-    local lacking = concat(list_lacking(m, member, containers), lib.list_reasons(defined.lacking), unsaved)
-    for _, service in ipairs(not objects and containers[1] and expected or {}) do
-      local has_container = any(containers, function(container) return container.service == service end)
-      lacking[#lacking + 1] = not has_container and "the service " .. service .. " and its image (it has no container)" or nil
-    end
-    local orders = list_orders(ctx, record, list{ member.origins[1] or ctx.run.id, with.follows }, {
-      ["image-users"] = image_users, summary = write_summary(m, record, lacking, with.doubt),
-      verdict = list{ with.doubt and "doubtful" or "verified" } })
-    local paths = member.paths .. lib.write_rows(map(defined.paths, function(path) return { "path", path } end))
-    m:write(m.work .. "/quorate/record.json", json.encode(record, { indent = true }))
-    m:run_script([[cd "$1"; shift; while [ $# != 0 ]; do printf %s "$2" >"$1"; shift 2; done]],
-                 m.work, "planned", member.paths, "paths", paths, orders)
+    local head, members = with.member, with.members or { [with.job.node] = with.member }
+    check_plan(m, with, members)
+    local objects = stack.read(m)
+    if with.job.others and not objects then ctx.fail("The stack has no service. Run diagnose") end
+    local parts = m:each(function(own) return read_machine(own, members[own.job.node], objects) end)
+    local records = map(values(parts), "record")
+    local containers = concat(table.unpack(map(records, "containers")))
+    local whole = { outside = head.outside, stack = objects and stack.describe(objects),
+                    defined = objects and map(keys(objects.portable.services), function(name)
+                      return lib.short_name(with.job.project, name)
+                    end) }
+    whole.expected, whole.services = list_services(head, containers, parts[with.job.node].defined.services, with.accept_new)
+    local lacking = objects and stack.list_lacks(m, objects, records, head) or list{}
+    local more = map(lacking, function(what) return { "lacks", what } end)
+    more[#more + 1] = with.doubt and { "doubt", with.doubt }
+    more[#more + 1] = not containers[1] and "only_files" or nil
+    local origins, stack_rows = list{ head.origins[1] or ctx.run.id, with.follows }, lib.list_stack_rows(ctx, head)
+    m:each(function(own)
+      local found = parts[own.job.node]
+      for key, value in pairs(whole) do found.record[key] = found.record[key] or value end
+      write_machine(own, members[own.job.node], found, { origin = take(origins, 1),
+        verdict = list{ with.doubt and "doubtful" or "verified" },
+        known = lib.list_known(found.record.layout, found.record, origins, stack_rows) }, not with.job.others and more or list{})
+    end)
+    if with.job.others then write_head(m, parts, members, whole, more) end
   end,
 })

@@ -6,7 +6,7 @@ return action(machine.declare {
   describe = "start ${services}",
   inputs = { services = { type = "list", required = true, description = "their names" } },
   run = function(ctx, with, m)
-    local containers = filter(m:list(), lib.is_current)
+    local containers = filter(m:list_all(), lib.is_current)
     local orphans = filter(definitions.list_orphans(m, containers), function(name) return contains(with.services, name) end)
     local services = filter(with.services, function(name) return not contains(orphans, name) end)
     if orphans[1] then
@@ -14,7 +14,8 @@ return action(machine.declare {
         ", which the Compose files no longer have. To remove such containers: docker compose up -d --remove-orphans")
     end
     for _, container in ipairs(containers) do
-      if container.State.Paused and contains(with.services, container.service) then m:docker("unpause", container.Id) end
+      local is_paused = container.State.Paused and contains(with.services, container.service)
+      if is_paused then m.all[container.on]:docker("unpause", container.Id) end
     end
     local problem = startup.run(m, { containers = containers, services = services,
                                      name_of = function(container) return container.Id end })

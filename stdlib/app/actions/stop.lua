@@ -2,22 +2,46 @@
 
 local machine, obstacles, project = library "app/machine", library "app/obstacles", library "app/project"
 local lib = library "app"
-local stack, startup = library "app/stack", library "app/startup"
+local services, stack, startup = library "app/services", library "app/stack", library "app/startup"
 
--- Swarm deletes the anonymous volumes of a removed task, unless another container has them.
-local function remove_services(m)
-  local function list_tasks() return filter(m:list(), function(one) return lib.label(one, "swarm.task.id") ~= nil end) end
-  local services, mark = stack.list_services(m), "quorate.side=" .. m.job.project .. "-keeper"
-  for _, task in ipairs(services[1] and filter(list_tasks(), lib.is_up) or {}) do
-    m:docker("create", "--label", mark, "--network", "none", "--volumes-from", task.Id, task.Image, "never-started")
+-- Swarm deletes the anonymous volumes of a removed task, unless another container has them. `ignored`: IDs of containers
+local function remove_services(m, ignored)
+  local function list_tasks()
+    return filter(m:list_all(), function(one) return lib.label(one, "swarm.task.id") and not contains(ignored, one.Id) end)
   end
-  if services[1] then m:docker("service", "rm", map(services, "ID")) end
+  local present, mark = stack.list_services(m), "quorate.side=" .. m.job.project .. "-keeper"
+  for _, task in ipairs(present[1] and filter(list_tasks(), lib.is_up) or {}) do
+    m.all[task.on]:docker("create", "--label", mark, "--network", "none", "--volumes-from", task.Id, task.Image, "never-started")
+  end
+  if present[1] then m:docker("service", "rm", map(present, "ID")) end
   for _ = 1, 600 do
     if not list_tasks()[1] then break end
     m.ctx.sleep(0.5)
   end
-  if any(list_tasks(), lib.is_up) then m.ctx.fail("A task of " .. m.job.project .. " does not stop") end
-  m:run_script([[docker ps -aq -f "label=$1" | xargs -r docker rm]], mark)
+  local left = find(list_tasks(), lib.is_up)
+  if left then m.ctx.fail("A task of " .. m.job.project .. " does not stop on " .. left.on) end
+  m:each(function(own) own:run_script([[docker ps -aq -f "label=$1" | xargs -r docker rm]], mark) end)
+end
+
+-- The head writes last, so its file shows that all machines with a part know of the restore.
+local function keep_former(m)
+  local function is_new(own) return (own == m or own.job.part ~= "-") and not own:read(own.former_file) end
+  m:each(function(own)
+    if not is_new(own) then return end
+    obstacles.refuse(own, own:read_record(), lib.column(lib.read_rows(own:read(own.work .. "/places") or ""), "replace"))
+  end)
+  m:each(function(own)
+    if own == m or not is_new(own) then return end
+    own:write(own.former_file, json.encode { containers = filter(own:list(), lib.is_current), services = list{}, tags = {} })
+  end)
+  local former = m:read_json(m.former_file)
+  if former then return former end
+  local present = stack.list_services(m)
+  former = { containers = filter(m:list_all(), lib.is_current), services = map(present, "Spec"),
+             tags = project.read_tags(m, m:read_record()), places = services.read_places(m, present) }
+  m:write(m.former_file, json.encode(former, { indent = true }))
+  m:write(m.home .. "/switch/manager", "true")
+  return former
 end
 
 local function stop_containers(m, former, only_restored)
@@ -42,16 +66,11 @@ return action(machine.declare {
   describe = "stop the application, and keep its definitions",
   inputs = { only_restored = { type = "boolean", default = false, description = "only remove what the restore has created" } },
   run = function(_, with, m)
-    local former = m:read_json(m.former_file)
-    if with.only_restored and not former then return end
-    if not former then
-      local record = m:read_record()
-      obstacles.refuse(m, record, lib.column(lib.read_rows(m:read(m.work .. "/places") or ""), "replace"))
-      former = { containers = filter(m:list(), lib.is_current), services = map(stack.list_services(m), "Spec"),
-                 tags = project.read_tags(m, record) }
-      m:write(m.former_file, json.encode(former, { indent = true }))
-    end
-    if m.info.Swarm.ControlAvailable then remove_services(m) end
+    local former = not with.only_restored and keep_former(m) or m:read_json(m.former_file)
+    if not former then return end
+    -- A former task that does not stop must not block the way back.
+    local is_removed = with.only_restored and not stack.list_services(m)[1]
+    if m.info.Swarm.ControlAvailable then remove_services(m, is_removed and map(former.containers, "Id") or list{}) end
     stop_containers(m, former, with.only_restored)
   end,
 })

@@ -1,7 +1,7 @@
 -- Only the listed settings reach the side copy. With its labels, a proxy would send clients to it, and Compose would adopt it.
 
 local machine, stack, startup = library "app/machine", library "app/stack", library "app/startup"
-local definitions, text = library "app/definitions", library "common/text"
+local definitions, records, text = library "app/definitions", library "app/records", library "common/text"
 
 local harmless_settings = { "ShmSize", "Tmpfs", "Init", "ReadonlyRootfs", "Ulimits", "GroupAdd", "Sysctls", "PidsLimit" }
 
@@ -16,15 +16,16 @@ end
 
 -- An excluded folder is empty.
 local function list_mounts(m, record, container)
-  local declared = container.HostConfig.Mounts or list{}
+  local declared, layout = container.HostConfig.Mounts or list{}, records.part_of(record, container).layout
+  local tree = m.work .. "/data/side" .. (container.part and "/" .. container.part or "")
   local mounts = filter(declared, function(mount) return mount.Type == "tmpfs" end)
   for _, mount in ipairs(container.Mounts) do
-    local path = record.layout.sources[mount.Name or mount.Source or ""]
+    local path = layout.sources[mount.Name or mount.Source or ""]
     local options = (find(declared, function(one) return one.Target == mount.Destination end) or {}).VolumeOptions or {}
     if path then
       mounts[#mounts + 1] = { Type = "bind", Target = mount.Destination, ReadOnly = not mount.RW,
-                              Source = m.work .. "/data/side" .. path .. (options.Subpath and "/" .. options.Subpath or "") }
-    elseif record.layout.empty[mount.Name or mount.Source or ""] then
+                              Source = tree .. path .. (options.Subpath and "/" .. options.Subpath or "") }
+    elseif layout.empty[mount.Name or mount.Source or ""] then
       mounts[#mounts + 1] = { Type = "tmpfs", Target = mount.Destination, TmpfsOptions = { Mode = tonumber("1777", 8) } }
     end
   end
@@ -103,7 +104,10 @@ end
 -- Returns the problem or nil, and whether the services have caused it.
 -- Production keeps a fifth of the free memory, and half of the free disk.
 local function try(m, record, tested)
-  if record.architecture ~= m.info.Architecture then return "the images need a machine with " .. record.architecture .. "." end
+  for _, container in ipairs(tested) do
+    local architecture = records.part_of(record, container).architecture
+    if architecture ~= m.info.Architecture then return "the images need a machine with " .. architecture .. "." end
+  end
   local absent = map(filter(record.borrowed, "is_absent"), "description")
   if absent[1] then return "no service has started, because the backup lacks " .. text.names(absent) .. "." end
   local allowed = tonumber(string.match(m:ask("cat", "/proc/meminfo"), "MemAvailable:%s*(%d+)")) * 1024 * 4 // 5
@@ -138,14 +142,18 @@ return action(machine.declare {
   inputs = { may_fail = { type = "boolean", default = false, description = "only return a problem" } },
   outputs = { problem = "empty if the test has passed", summary = "what was tested, and what not" },
   run = function(ctx, with, m)
+    local unfetched = with.may_fail and m:read(m.work .. "/unfetched")
+    if unfetched then return { problem = "no service has started. " .. trim(unfetched), summary = "" } end
     local record, tested, omitted = m:read_record(), list{}, ""
     local problem, has_started, unchecked, has_gap
     for _, service in ipairs(unique(concat(record.expected, keys(with.job.checks)))) do
       local own = filter(record.containers, function(container) return container.service == service end)
       local has_run = own[1] and contains(record.services, service)
-      local why = not has_run and "it did not work" or lib.explain_untested(own[1], record.containers, with.job.untested)
+      local host = not own[1] and (record.outside or {})[service]
+      local why = host and "it ran on " .. host .. ", which is no member" or not has_run and "it did not work" or
+        lib.explain_untested(own[1], record.containers, with.job.untested)
       if why then omitted = omitted .. " Not tested: " .. service .. " (" .. why .. ")." else tested = concat(tested, own) end
-      has_gap = has_gap or not has_run and not contains(with.job.untested, service)
+      has_gap = has_gap or not (has_run or host) and not contains(with.job.untested, service)
       if why and with.job.checks[service] and not contains(with.job.untested, service) then unchecked = service end
     end
     for _, service in ipairs(unique(map(record.containers, "service"))) do

@@ -1,9 +1,10 @@
 -- All snapshots of an application, with the results of their tests. scripts/list.sh prints them as the rows `entry`.
 
+local lib = library "app"
 local history = {}
 
-local bare_tags = { "verified", "doubtful", "passed", "failed" }
-local named_tags = { "at", "run", "origin", "kib", "lacks", "tested", "on" }
+local bare_tags = { "verified", "doubtful", "passed", "failed", "part" }
+local named_tags = { "at", "run", "origin", "kib", "lacks", "tested", "on", "pause", "parts", "data" }
 
 function history.format_time(time)
   return (string.gsub(string.gsub(time, "^(.-)T([%d:]+)[.%d]*", "%1 %2 "), "Z$", "UTC"))
@@ -30,10 +31,35 @@ end
 -- A run that was resumed can have several snapshots.
 local function identify(tags) return tags.run and tonumber(tags.at or "") and tags.run .. " " .. tags.at end
 
--- → the backups, the newest first, and the IDs of the results without a backup. A snapshot without quorate's tags is a
--- stranger's, whatever its host is.
+-- `restic copy` changes IDs, so a head finds its parts by their tags. → pause → list of { node, id, at, own_tag }
+function history.read_parts(rows)
+  local parts = {}
+  for _, row in ipairs(rows.entry or {}) do
+    local node, tags = string.match(row[1], "^part@(.+)"), history.read_tags(list{ table.unpack(row, 5) })
+    local key = node and tags.part and history.identify_pause(tags)
+    if key then
+      parts[key] = parts[key] or list{}
+      table.insert(parts[key], { node = node, id = row[2], at = tonumber(tags.at), own_tag = tags.own_tag })
+    end
+  end
+  return parts
+end
+
+function history.identify_pause(tags) return tags.pause and identify(tags) and identify(tags) .. " " .. tags.pause end
+
+function history.list_nodes(tag) return tag and tag ~= "" and split(tag, "+") or list{} end
+
+local function add_parts(backup, tags, parts)
+  local own = parts[history.identify_pause(tags) or ""] or list{}
+  backup.parts, backup.own_tag = map(own, "id"), backup.own_tag or (find(own, "own_tag") or {}).own_tag
+  backup.nodes = lib.some(history.list_nodes(tags.parts))
+  backup.missing = lib.some(filter(backup.nodes or list{}, function(node) return not contains(map(own, "node"), node) end))
+end
+
+-- → the backups, the newest first; the IDs of the results without a backup; and the parts without a head. A snapshot without
+-- quorate's tags is a stranger's, whatever its host is.
 function history.read(rows)
-  local backups, results, orphans = list{}, {}, list{}
+  local backups, results, orphans, parts, has_head = list{}, {}, list{}, history.read_parts(rows), {}
   for _, row in ipairs(rows.entry or {}) do
     local kind, id, time, bytes = table.unpack(row)
     local tags = history.read_tags(list{ table.unpack(row, 5) })
@@ -47,6 +73,8 @@ function history.read(rows)
                                 bytes = tags.kib and (tonumber(tags.kib) or 0) * 1024 or tonumber(bytes),
                                 lacks = tags.kib and tags.lacks, is_doubtful = tags.doubtful, own_tag = tags.own_tag,
                                 origin = tags.origin }
+      add_parts(backups[#backups], tags, parts)
+      has_head[history.identify_pause(tags) or ""] = true
     end
   end
   local has_backup = {}
@@ -60,13 +88,14 @@ function history.read(rows)
     for _, result in ipairs(not has_backup[key] and own or {}) do orphans[#orphans + 1] = result.id end
   end
   -- restic lists snapshots of the same time in any order, and a plan must not change with it.
-  return sorted(sorted(backups, "id"), function(backup) return -backup.at end), orphans
+  return sorted(sorted(backups, "id"), function(backup) return -backup.at end), orphans,
+    concat(list{}, table.unpack(values(filter(parts, function(_, key) return not has_head[key] end))))
 end
 
 function history.short_id(backup) return string.sub(backup.id, 1, 8) end
 
 function history.find_passed(backups)
-  return find(backups, function(backup) return not backup.is_doubtful and (backup.test or {}).has_passed end)
+  return find(backups, function(backup) return not (backup.is_doubtful or backup.missing) and (backup.test or {}).has_passed end)
 end
 
 return history

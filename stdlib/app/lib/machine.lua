@@ -1,7 +1,7 @@
--- How the actions reach the machine of a job. Definitions have secrets, so they pass only through the input and the output of
+-- How the actions reach the machines of a job. Definitions have secrets, so they pass only through the input and the output of
 -- commands, and never through arguments, outputs of steps or the journal.
 
-local images, lib = library "app/images", library "app"
+local lib, records = library "app", library "app/records"
 local request_script = library "app/request.sh"
 local machine = {}
 
@@ -68,7 +68,7 @@ function machine.post(m, path, body, what)
   return value or m.ctx.fail(m.job.node .. ": Docker cannot " .. what .. ": " .. message)
 end
 
--- The containers with one of these labels, each with its `service`, the newest first. Default: those of the application.
+-- The containers with one of these labels, each with `service` and `on`, the newest first. Default: those of the application.
 function machine.list(m, labels)
   local own = { "com.docker.compose.project=" .. m.job.project, "com.docker.stack.namespace=" .. m.job.project }
   local found = json.decode(m:ask_script([[
@@ -77,19 +77,23 @@ function machine.list(m, labels)
       if [ "$ids" ]; then answer=$(docker container inspect $ids) && printf %s "$answer"; else echo '[]'; fi
     }
     inspect "$@" 2>/dev/null || inspect "$@" 2>/dev/null || inspect "$@"]], labels or own))
-  for _, container in ipairs(found) do container.service = lib.service_of(m.job.project, container) end
+  for _, container in ipairs(found) do container.service, container.on = lib.service_of(m.job.project, container), m.job.node end
   return filter(found, function(container) return labels ~= nil or lib.belongs_to(m.job.project, container.Config.Labels) end)
 end
 
--- The record of the fetched backup. `images` maps its IDs to those of this engine. `borrowed`: see lib/images.lua.
-function machine.read_record(m)
-  local record = m:read_json(m.work .. "/quorate/record.json") or m.ctx.fail("The fetched backup is gone. Start a new run")
-  local rows = lib.read_rows(m:ask("cat", m.work .. "/quorate/loaded", m.work .. "/quorate/contents"))
-  record.images = to_map(rows.image or {}, lib.key_of, function(row) return row[2] end)
-  record.borrowed = images.borrow(m, record)
-  record.kib = sum(rows.size, lib.key_of)
-  return record
+machine.read_record, machine.read_whole = records.read_own, records.read_whole
+
+-- Calls the function for all machines of the job at the same time. → node → its result, unless this is nil
+function machine.each(m, fn)
+  local results = count(m.all) == 1 and map(m.all, function(own) return { fn(own) } end) or
+    m.ctx.all(map(m.all, function(own) return function() return { fn(own) } end end))
+  return map(filter(results, function(result) return result[1] ~= nil end), function(result) return result[1] end)
 end
+
+-- The same for a function that returns a list. → all items
+function machine.collect(m, fn) return concat(list{}, table.unpack(values(m:each(fn)))) end
+
+function machine.list_all(m, labels) return m:collect(function(own) return own:list(labels) end) end
 
 -- Returns the object `m`, which has all functions of this file.
 local function open(ctx, job)
@@ -105,14 +109,34 @@ local function open(ctx, job)
   return m
 end
 
+local function answers(ctx, node)
+  return ctx.exec { argv = { "docker", "version" }, on = node, become = true, reads = true, timeout = 30 }.ok
+end
+
+-- Each machine gets `head`, which is that of the job, and `all`: node → machine.
+local function open_all(ctx, job, skips_silent)
+  local m = open(ctx, job)
+  local others = job.others and ctx.all(map(job.others, function(other, node)
+    local own = copy(job)
+    own.node, own.address, own.part, own.others = node, other.address, other.part, nil
+    return function() return (not skips_silent or answers(ctx, node)) and open(ctx, own) end
+  end))
+  m.all = filter(others or {}, function(own) return own ~= false end)
+  m.all[job.node] = m
+  for _, own in pairs(m.all) do own.head, own.all = m, m.all end
+  return m
+end
+
 -- Completes the keys of an action. It gets the input `job`, can be repeated, and has only texts as outputs. `run` gets `m`.
+-- With `is_way_back` or the input `only_restored`, it leaves out the other machines that do not answer.
 function machine.declare(fields)
-  local run, outputs = fields.run, fields.outputs or {}
+  local run, outputs, is_way_back = fields.run, fields.outputs or {}, fields.is_way_back
+  fields.is_way_back = nil
   fields.inputs, fields.changes, fields.on_unknown = fields.inputs or {}, list{}, "again"
   fields.inputs.job = { type = "map", required = true, description = "from app.job" }
   fields.outputs = map(outputs, function(description) return { type = "string", description = description } end)
   fields.effect = function() return map(outputs, function() return "" end) end
-  fields.run = function(ctx, with) return run(ctx, with, open(ctx, with.job)) end
+  fields.run = function(ctx, with) return run(ctx, with, open_all(ctx, with.job, with.only_restored or is_way_back)) end
   return fields
 end
 

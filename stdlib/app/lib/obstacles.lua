@@ -143,9 +143,9 @@ end
 -- Fails the action if there is an obstacle. The places of the record get their `target`. They can lose `replace`, unless their
 -- path is among the `decided` ones. → notes
 function obstacles.refuse(m, record, decided)
-  local first = record.containers[1] -- a backup of 0.8.0 has the name of its project only here
+  local first = m:read_whole().containers[1] -- a backup of 0.8.0 has the name of its project only here
   local renaming = lib.describe_renaming(lib.label(first, "stack.namespace") or lib.label(first, "compose.project"),
-                                         m.job.project, trim(m:read(m.work .. "/fetched") or "BACKUP"))
+                                         m.job.project, string.match(m:read(m.work .. "/fetched") or "BACKUP", "%w+"))
   if renaming then m.ctx.fail(renaming) end
   local rows = examine(m, record)
   local others, own_ports = obstacles.list_others(m), {}

@@ -33,7 +33,8 @@ local function read_files(rows)
                   unreadable = "unreadable" }
   local files = {}
   for _, row in ipairs(rows.path or {}) do
-    files[row[1]] = { path = row[2], kind = kinds[row[3]] or "other", disk = row[4], identity = row[5], inode = row[6] }
+    files[row[1]] = { path = row[2], kind = kinds[row[3]] or "other", disk = row[4], identity = row[5], inode = row[6],
+                      filesystem = row[7] }
   end
   return files
 end
@@ -123,6 +124,7 @@ local function add_mount(found, service, mount, seen)
     if not service then found.idle[file.identity] = name end
     found.sources[mount.Name or source], found.empty[mount.Name or source] = file.path, nil
     entry.path = mount.RW and file.kind == "folder" and file.path or nil
+    entry.file = mount.RW and not is_own and file or nil
   end
 end
 
@@ -138,7 +140,7 @@ local function add_project_folder(found, folder)
 end
 
 -- A service in a profile, or one that runs with `compose run --rm`, has a volume without a container. Without any container, the
--- last backup shows the folders.
+-- last backup shows the folders. So it does in a swarm, where only a manager knows the mounts of a service without a task.
 local function add_idle_data(found, rows, users)
   local used, excluded_as = {}, to_map(rows.omits or {}, lib.key_of, function(row) return row[2] end)
   for _, user in ipairs(users) do
@@ -153,10 +155,12 @@ local function add_idle_data(found, rows, users)
       if not found.sources[name] then found.volumes[name] = nil end -- a restore needs neither it nor its driver
     end
   end
-  for _, row in ipairs(users[1] and {} or rows.data or {}) do
-    local file = found.files[row[3]]
-    if file.kind == "folder" and not found.by_path[file.path] and not is_excluded(found, { row[1], row[4], file.path }) then
+  for _, row in ipairs((not users[1] or found.is_spread) and rows.data or {}) do
+    local file, names = found.files[row[3]], concat(list_names(row[1]), row[4])
+    local is_used = found.by_path[file.path] or any(users, function(user) return user.service == names[1] end)
+    if file.kind == "folder" and not is_used and not is_excluded(found, concat(names, file.path)) then
       add_place(found, row[3], file, { is_written = true, replace = true })
+      if found.is_spread then found.idle[file.identity] = row[4] end
     end
   end
 end
@@ -191,10 +195,12 @@ local function write_paths(found)
 end
 
 -- users: the containers, and the services without one. rows: from scripts/state.sh. name: of the project or stack.
-function places.choose(users, rows, name, settings)
+-- is_spread: other machines can have tasks of this stack.
+function places.choose(users, rows, name, settings, is_spread)
   local found = { name = name, root = lib.first(rows, "engine"), files = read_files(rows), by_path = {}, mounts = {},
                   volumes = to_map(rows.volume or {}, lib.key_of), sources = {}, links = {}, lacking = {},
-                  omitted = list{}, empty = {}, doubts = list{}, idle = {}, exclusions = list{}, rows = rows }
+                  omitted = list{}, empty = {}, doubts = list{}, idle = {}, exclusions = list{}, rows = rows,
+                  is_spread = is_spread }
   local named = users[1] and lib.label(users[1], "compose.project.working_dir") or not users[1] and lib.first(rows, "known")
   local folder = found.files[named or ""]
   found.project = folder and folder.path ~= "/" and folder.path or nil
@@ -216,6 +222,14 @@ function places.choose(users, rows, name, settings)
   found.places = values(filter(found.by_path, function(place) return not find_place_above(found, place.path, "replace") end))
   found.written = values(filter(found.by_path, "is_written"))
   return found
+end
+
+-- Whether a backup needs this mount of a service, as far as its definition shows.
+function places.is_data(found, service, mount)
+  local source = mount.Source or ""
+  local is_local = mount.Type == "volume" or mount.Type == "bind" and not places.is_machine_path(source)
+  return mount.RW and is_local and
+    not is_excluded(found, concat(list_names(service .. ":" .. mount.Destination), source, lib.short_name(found.name, source)))
 end
 
 -- The volumes without a container that the last backup has, and that are gone or new. The row `tools` is from lib.list_known.

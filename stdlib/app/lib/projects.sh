@@ -23,4 +23,4 @@ sudo=$([ "$(id -u)" = 0 ] || echo 'sudo -n')
 [ -z "$sudo" ] || echo "needs${tab}become"
 $sudo true 2>/dev/null || { echo "needs${tab}sudo"; sudo=''; }
 $sudo sh -c 'command -v restic' >/dev/null || echo "needs${tab}restic"
-docker info -f "engine$tab{{.Swarm.Nodes}}"
+docker info -f "engine$tab{{.Swarm.Nodes}}$tab{{.Swarm.ControlAvailable}}{{range .Swarm.RemoteManagers}}$tab{{.NodeID}}{{end}}"

@@ -1,6 +1,6 @@
 -- The objects of a Swarm stack. A backup has them in the format of swarm/export-objects, beside a folder with the secrets.
 
-local lib, objects = library "app", library "swarm/objects"
+local lib, nodes, text = library "app", library "app/nodes", library "common/text"
 local stack = {}
 
 -- No request returns a secret. An engine has it in a tmpfs, which can exist only in its own mount namespace.
@@ -39,49 +39,83 @@ function stack.find_task(containers, name)
   return (find(containers, function(container) return lib.label(container, "swarm.service.name") == name end))
 end
 
--- Copies the secrets into the folder. Returns the part `stack` of the record, and what it lacks.
-function stack.record(m, containers, folder)
-  local raw, saved, lacking = { services = stack.list_services(m), networks = {}, secrets = {}, configs = {} }, {}, list{}
-  if not raw.services[1] then return nil, lacking end
+-- Asks the manager. → { services, portable, machines }, or nil without a service
+function stack.read(m)
+  local raw = { services = stack.list_services(m), networks = {}, secrets = {}, configs = {} }
+  if not raw.services[1] then return nil end
   local function read(kind, id)
     raw[kind][id] = raw[kind][id] or m:get("/" .. kind .. "/" .. id) or m.ctx.fail("The stack has changed. Try again")
   end
   for _, service in ipairs(raw.services) do
-    local task = stack.find_task(containers, service.Spec.Name)
-    lacking[#lacking + 1] = not task and "the image of " .. service.Spec.Name .. " (it has no task)" or nil
     for _, network in ipairs(service.Spec.TaskTemplate.Networks or {}) do read("networks", network.Target) end
-    for _, file in ipairs(stack.list_files(service.Spec)) do
-      read(file.kind, file.id)
-      local source = task and m.root .. "/containers/" .. task.Id .. "/mounts/secrets/" .. file.id
-      if source then m:run_script(copy_script, source, folder .. "/" .. stack.task_file(task, file)) end
-      if source and file.kind == "secrets" and not saved[file.name] then
+    for _, file in ipairs(stack.list_files(service.Spec)) do read(file.kind, file.id) end
+  end
+  return { services = raw.services, portable = swarm.portable_objects(map(raw, function(found) return values(found) end)),
+           machines = nodes.read(m) }
+end
+
+-- → the part `stack` of a record
+function stack.describe(found)
+  return { objects = found.portable, saved = {}, nodes = count(found.machines), machines = found.machines }
+end
+
+-- The same for one machine, whose secrets it copies into the backup.
+function stack.record(m, found, containers)
+  local record, folder = stack.describe(found), m.work .. "/quorate"
+  record.node_id = m.info.Swarm.NodeID
+  m:run { "rm", "-rf", folder .. "/tasks", folder .. "/secrets" }
+  for _, service in ipairs(found.services) do
+    local task = stack.find_task(containers, service.Spec.Name)
+    for _, file in ipairs(task and stack.list_files(service.Spec) or {}) do
+      local source = m.root .. "/containers/" .. task.Id .. "/mounts/secrets/" .. file.id
+      m:run_script(copy_script, source, folder .. "/" .. stack.task_file(task, file))
+      if file.kind == "secrets" and not record.saved[file.name] then
         m:run_script(copy_script, source, folder .. "/secrets/" .. file.name)
-        saved[file.name] = file.id
+        record.saved[file.name] = file.id
       end
     end
   end
-  local portable = swarm.portable_objects(map(raw, function(found) return values(found) end))
-  for name in pairs(portable.secrets) do
-    lacking[#lacking + 1] = not saved[name] and "the secret " .. name .. " (no task has it)" or nil
-  end
-  m:write(folder .. "/objects.json", swarm.to_sorted_json(portable))
-  return { objects = portable, saved = saved, nodes = m.info.Swarm.Nodes }, lacking
+  m:write(folder .. "/objects.json", swarm.to_sorted_json(found.portable))
+  return record
 end
 
--- `swarm init` would delete the state of a manager that has not loaded it.
+-- What none of these records has. `head`: the answer of the manager.
+function stack.list_lacks(m, found, records, head)
+  local lacking = list{}
+  for name in pairs(found.portable.services) do
+    local service = lib.short_name(m.job.project, name)
+    local host = (head.outside or {})[service]
+    if not any(records, function(record) return stack.find_task(record.containers, name) ~= nil end) then
+      local unsaved = filter(values(not host and head.swarm and head.swarm.writes[service] or {}), function(source)
+        return string.sub(source, 1, 1) == "/" and not any(records, function(record)
+          return record.layout.sources[source] or record.layout.written[source] or record.layout.links[source]
+        end)
+      end)
+      lacking[#lacking + 1] = "the image of " .. name .. (unsaved[1] and " and its folder " .. text.names(unsaved) or "") ..
+        (host and " (it runs outside the members)" or " (it has no task)")
+    end
+  end
+  for name in pairs(found.portable.secrets) do
+    local is_saved = any(records, function(record) return record.stack.saved[name] ~= nil end)
+    lacking[#lacking + 1] = not is_saved and "the secret " .. name .. " (no task on a member has it)" or nil
+  end
+  return lacking
+end
+
 function stack.find_obstacle(m, record)
   if m.info.Swarm.ControlAvailable then return nil end
-  local has_state = m:ask_script([[ls -A "$1/swarm/raft" 2>/dev/null || true]], m.root) ~= ""
-  if m.info.Swarm.LocalNodeState ~= "inactive" or has_state then return "This machine must be a working manager of its swarm." end
+  if m.info.Swarm.LocalNodeState ~= "inactive" or nodes.has_manager_state(m) then
+    return "This machine must be a working manager of its swarm."
+  end
   return record.stack.nodes > 1 and "The stack ran in a swarm of " .. record.stack.nodes .. " machines. Join this one as a " ..
     "manager. If that swarm is lost, run docker swarm init here." or nil
 end
 
-local function list_present(m)
+function stack.list_present(m)
   return { networks = m:get "/networks", secrets = m:get "/secrets", configs = m:get "/configs", services = list{} }
 end
 
-local function plan(record, present)
+function stack.plan(record, present)
   return swarm.plan_recreation(record.stack.objects, swarm.portable_objects(present), { given = record.stack.saved })
 end
 
@@ -90,9 +124,10 @@ function stack.prepare(m, record)
   if not m.info.Swarm.ControlAvailable then
     local address = string.match(m.job.address or "", "^[%d.]+$")
     m:docker("swarm", "init", address and { "--advertise-addr", address } or list{})
+    m.info = m:get "/info"
   end
-  local present, notes = list_present(m), list{}
-  local todo = plan(record, present)
+  local present, notes = stack.list_present(m), list{}
+  local todo = stack.plan(record, present)
   for _, object in ipairs(filter(todo.create, function(one) return one.kind == "secrets" or one.kind == "configs" end)) do
     local body = copy(record.stack.objects[object.kind][object.name])
     body.Name = object.name
@@ -107,39 +142,6 @@ function stack.prepare(m, record)
     notes[#notes + 1] = is_other and "The present secret " .. secret.Spec.Name .. " stays, and can differ from the backup." or nil
   end
   for _, name in ipairs(todo.blocked) do notes[#notes + 1] = name .. " is not restored, because the backup lacks its secret." end
-  return notes
-end
-
--- A task would pull its tag again, and a loaded image has no digest of a registry. Only the ID keeps the image of the backup.
--- A new task would also get new anonymous volumes.
-local function bind_to_backup(spec, task, record)
-  local container = spec.TaskTemplate.ContainerSpec
-  container.Image, container.Mounts = record.images[task.Image], lib.name_volumes(container.Mounts, task)
-end
-
--- A new service would run its finished job again. Returns a sentence for such a service.
-function stack.create_service(m, spec, has_run)
-  if spec.Mode.ReplicatedJob or spec.Mode.GlobalJob then return "The job " .. spec.Name .. " needs a new deployment." end
-  local is_held = not has_run and ((spec.TaskTemplate.RestartPolicy or {}).Condition or "any") ~= "any" and spec.Mode.Replicated
-  if is_held then spec.Mode.Replicated.Replicas = 0 end
-  m:post("/services/create", spec, "create the service " .. spec.Name)
-  return is_held and spec.Name .. " had ended, so it has 0 replicas." or nil
-end
-
-function stack.create_services(m, record)
-  local present, existing = list_present(m), map(stack.list_services(m), function(service) return service.Spec.Name end)
-  local notes = list{ "The services are bound to this machine and to the images of the backup. Check the constraints in your " ..
-                      "stack file before you deploy it." }
-  for _, object in ipairs(plan(record, present).create) do
-    if object.kind == "services" and not contains(existing, object.name) then
-      local spec, missing = objects.with_ids(record.stack.objects.services[object.name], object.name, objects.ids_in(present))
-      if not spec then m.ctx.fail(object.name .. " needs the " .. missing .. ", which is gone") end
-      local task = stack.find_task(record.containers, object.name)
-      if task then bind_to_backup(spec, task, record) end
-      spec.TaskTemplate.Placement = { Constraints = list{ "node.id==" .. m.info.Swarm.NodeID } }
-      notes[#notes + 1] = stack.create_service(m, spec, task ~= nil)
-    end
-  end
   return notes
 end
 

@@ -38,18 +38,21 @@ end
 
 local function run_check(s, container)
   local command = s.checks[container.service]
-  local result = command and s.m:try({ "sh", "-c", checking, "sh", container.Id }, { stdin = command, reads = true })
+  local result = command and
+    s.m.all[container.on]:try({ "sh", "-c", checking, "sh", container.Id }, { stdin = command, reads = true })
   return result and not result.ok and { service = container.service, text = container.service .. " fails its restore_check " ..
     "with the status " .. result.status .. "." .. quote(result.stdout) } or nil
 end
 
 -- Returns the first problem of these services as { service, text, container }, or nil.
 local function look(s, services, runs_checks)
-  local containers, chosen, problem = s.m:list(s.labels), list{}, nil
+  local containers, chosen, problem = s.m:list_all(s.labels), list{}, nil
   for _, service in ipairs(services) do
     local own = filter(containers, function(container) return container.service == service and not lib.is_former(container) end)
     own = lib.some(filter(own, lib.is_current)) or take(own, 1)
     if not own[1] then problem = problem or { service = service, text = service .. " has no container." } end
+    local absent = find(s.homes[service] or {}, function(node) return not contains(map(own, "on"), node) end)
+    problem = problem or absent and { service = service, text = service .. " has no task on " .. absent .. "." }
     for _, container in ipairs(own) do
       local why = judge(s, container)
       problem = problem or why and { service = service, text = service .. " " .. why .. ".", container = container }
@@ -76,7 +79,8 @@ local function await(s, services, runs_checks)
     local is_slow = container and container.State.Status == "running" and
       ctx.now() - s.since[container.Id .. container.State.StartedAt] > 30000
     if ctx.now() > deadline + (is_slow and slow_start_ms or 0) or is_final(s, container) then
-      return problem.text .. (container and quote(s.m:ask_script(masking .. 'print_log "$1"', container.Id)) or "")
+      local log = container and s.m.all[container.on]:ask_script(masking .. 'print_log "$1"', container.Id)
+      return problem.text .. quote(log or s.explain and s.explain(problem.service) or "")
     end
     local minutes = (ctx.now() - began) // 60000
     local waiting = "waiting for " .. problem.service .. (minutes > 0 and string.format(", for %d min", minutes) or "")
@@ -118,10 +122,12 @@ end
 --   containers  all definitions            services  those that must work
 --   name_of     gives the container to start for a definition, or nil
 --   optional: checks, kib, the labels of a side copy, the services that quorate `restarts`, and a `guard` that can end a wait.
---   `started` can add services that need not work
+--   `started` can add services that need not work. `explain` says why a service has no container. `homes` has the
+--   machines on which each needs one
 function startup.run(m, plan)
   local s = { m = m, since = {}, labels = plan.labels, checks = plan.checks or {}, restarts = plan.restarts or {},
-              guard = plan.guard, patience = measure_patience(plan.containers, plan.kib) }
+              guard = plan.guard, explain = plan.explain, homes = plan.homes or {},
+              patience = measure_patience(plan.containers, plan.kib) }
   local problem, is_late
   for _, container in ipairs(startup.order(plan.containers)) do
     local needed = keys(filter(lib.read_needs(container), function(condition, service)
@@ -129,7 +135,7 @@ function startup.run(m, plan)
     end))
     is_late = is_late or needed[1] and await(s, needed)
     local name = contains(plan.started or plan.services, container.service) and plan.name_of(container)
-    local result = name and m:try { "docker", "start", name }
+    local result = name and (m.all[container.on or ""] or m):try { "docker", "start", name }
     if result and not result.ok and contains(plan.services, container.service) then
       problem = problem or container.service .. " cannot start." .. quote(lines(result.stderr)[1] or "") ..
         (string.find(result.stderr, "port is already allocated", 1, true) and lib.kept_port_advice or "")

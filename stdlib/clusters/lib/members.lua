@@ -328,7 +328,7 @@ local role_texts = { leading = "leads", following = "follows", alone = "neither 
 -- Returns a text such as "db1 is down (Connection refused)".
 function lib.describe(c, name)
   local m = c.members[name]
-  if c.is_solo and m.role == "leading" then return name .. " runs" end
+  if c.is_solo and lib.works(m) then return name .. " runs" end
   return name .. " " .. role_texts[m.role] .. (m.why and " (" .. m.why .. ")" or "")
 end
 

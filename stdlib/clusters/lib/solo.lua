@@ -1,5 +1,5 @@
 -- The findings and faults of a cluster without followers. It runs on one member, and the others are spare or retired. So these
--- texts have no leaders, positions or rejoins.
+-- texts have no leaders, positions or rejoins. If the instance spans several members, its `head` leads and the others follow.
 
 local members, memory, text = library "clusters/members", library "clusters/memory", library "common/text"
 local leaderless, server_log, unread = library "clusters/leaderless", library "clusters/server_log", library "clusters/unread"
@@ -15,13 +15,16 @@ end
 
 -- The member that has the work, or else the best one to get it.
 function solo.choose(c)
-  return c.leader or sorted(keys(c.members), function(name) return rank(c, c.members[name]) .. name end)[1]
+  local best = c.leader or sorted(keys(c.members), function(name) return rank(c, c.members[name]) .. name end)[1]
+  local head = not c.leader and c.members[members.facts(c.members[best]).head or ""]
+  return head and not head.unreachable and members.facts(c.members[best]).head or best
 end
 
 function solo.object_to_start(c, name)
   if memory.is_replaced(c.members[name]) then return "A restore on another machine has replaced " .. name .. "." end
   local rival = members.names(c, function(m, other)
-    return other ~= name and (m.role == "leading" or not memory.is_replaced(m) and not members.is_empty(c, m))
+    local is_own = other == name or members.facts(m).head == name
+    return not is_own and (m.role == "leading" or not memory.is_replaced(m) and not members.is_empty(c, m))
   end)[1]
   if not rival or c.leader == name then return nil end
   return rival .. " can have newer data, or can run it. If this machine is retired, remove it from `members`."
@@ -30,7 +33,7 @@ end
 local function describe(c, name)
   local m = c.members[name]
   if m.unreachable or m.role == "unknown" then return "quorate cannot read " .. name .. (m.why and " (" .. m.why .. ")" or "") end
-  return name .. ": " .. (members.evidence_text(m) or m.role == "leading" and "it runs" or "it is stopped")
+  return name .. ": " .. (members.evidence_text(m) or members.works(m) and "it runs" or "it is stopped")
 end
 
 local function list_evidence(c, names)
@@ -99,10 +102,12 @@ end
 function solo.picture(c)
   local function label(m)
     if m.unreachable or m.role == "unknown" then return "no answer" end
-    if m.role == "leading" then return nil end
+    if members.works(m) then return nil end
     return members.is_empty(c, m) and "empty" or "stopped"
   end
-  local all = values(map(c.members, function(m, name) return { name = name, state = label(m) } end))
+  -- A restore fences each machine, and the model does not know which of them then get a part of the data.
+  local known = filter(c.members, function(m) return not (c.leader and m.fenced and m.role == "down") or m.unreachable end)
+  local all = values(map(known, function(m, name) return { name = name, state = label(m) } end))
   local running = c.is_discarded and "runs with the restored data on " or "runs on "
   return (members.with_role(c, "leading")[1] and running or "") .. text.members(all)
 end

@@ -181,6 +181,14 @@ local function link_cascades(c)
   for _, name in ipairs(members.with_role(c, "alone")) do members.set_downstream(c, name, "alone") end
 end
 
+-- Some facts follow only from several answers, such as which members form one instance.
+local function combine(c)
+  local names = map(values(c.members), function(m) return members.facts(m).combined_by or "" end)
+  for _, name in ipairs(c.is_solo and unique(names) or {}) do
+    if name ~= "" then library(name).combine(c.members) end
+  end
+end
+
 local function names(description)
   return { type = "list", required = true, of = { type = "string" }, description = description }
 end
@@ -285,6 +293,7 @@ return probe {
       c.members[name] = member_of(name, answer, with.faults or {}, has_contact)
       memory.recall(c.members[name], (with.memory or {})[name])
     end
+    combine(c)
     link_cascades(c)
     raise_leader(c)
     return members.summarize(c)

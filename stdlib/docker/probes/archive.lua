@@ -28,6 +28,7 @@ return probe {
     version = text("version of the product"), cluster_id = text("ID of the swarm that was backed up"), node = text("node that the backup was made on"),
     address = text("address of the node when the backup was made"), engine = text("version of the node's engine when the backup was made"),
     engine_id = text("ID of the node's engine"),
+    volumes = { type = "list", description = "the local volumes of its stacks, if the manifest lists them" },
     services = { type = "list", of = text("name"), description = "the services of the swarm, if the manifest lists them" },
     managers = { type = "integer", description = "number of the managers that the node has listed" },
     data_path_addr = text("the node's separate address for container traffic, if it had one"),
@@ -59,6 +60,7 @@ return probe {
     if m then
       r.manifest, r.kind, r.version, r.cluster_id, r.node, r.address = true, m.kind or r.kind, m.version or r.version, m.cluster_id, m.node, m.address
       r.engine, r.unlock_key, r.engine_id, r.services = m.engine, m.autolock == true, m.engine_id, m.services
+      r.volumes = type(m.volumes) == "table" and m.volumes[1] and m.volumes or nil
       r.replica, r.http_port, r.https_port = m.replica, m.http_port, m.https_port
       if type(m.created) == "number" then r.made, r.age = m.created, math.max(0, (ctx.now() - m.created) / 1000) end
     end

@@ -113,6 +113,19 @@ local function remove_unfinished_record(ctx, with, via, host, addr)
   end
 end
 
+-- A service that runs nowhere can start at once if its constraints need no label. `app` can bring its data back.
+local function block_volumes(ctx, with, via, engine, info, replaces_node)
+  local blocks = library "app/blocks"
+  if not next(blocks.list_covered(ctx)) then return end
+  local function get(path)
+    local got = engine:get(path, { timeout = 20, newest_api = true })
+    return got.ok and got.body or lib.fail(ctx, via, "GET " .. path, got)
+  end
+  local waiting = blocks.list_waiting(get, info.Name, replaces_node)
+  local _, notes = blocks.guard_join(ctx, with.node, info, with.role or "manager", waiting)
+  for _, note in ipairs(notes) do ctx.progress(note) end
+end
+
 return action {
   summary  = "Make an engine join the swarm as a manager or a worker",
   describe = "join ${node} as a ${role}",
@@ -310,6 +323,7 @@ return action {
     local problem = join_needs.check(ctx, with, via, nodes)
     if problem then return ctx.fail(problem) end
     old_networks.remove(ctx, node, engine, answer.body.DockerRootDir)
+    block_volumes(ctx, with, via, engine, answer.body, place ~= nil)
     local tokens = engine:get("/swarm", { timeout = 20 })
     if not tokens.ok then return lib.fail(ctx, via, "GET /swarm", tokens) end
     with = places.complete(with, place)

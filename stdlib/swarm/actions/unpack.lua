@@ -49,8 +49,9 @@ local function describe_volumes(ctx, node)
     return task_data.is_named(name) and name ~= "quorate-lock"
   end)
   local present = names and ", and " .. node .. " has " .. (names[1] and text.few_names(sorted(names)) or "none") or ""
+  local covered = keys(library "app/blocks".list_covered(ctx))
   return "The backup has no volumes" .. present .. ". First restore the missing volumes and folders of the old manager, or " ..
-    "services start EMPTY."
+    "services start EMPTY." .. (covered[1] and " The volumes of " .. text.few_names(covered) .. " wait for app/restore." or "")
 end
 
 return action {

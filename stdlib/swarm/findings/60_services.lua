@@ -22,6 +22,13 @@ local function age_text(since, now)
   return " (for " .. (seconds < 2 * 86400 and seconds // 3600 .. " hours)" or seconds // 86400 .. " days)")
 end
 
+-- Swarm starts the services of a stack in any order, so one often fails a few times, until its database runs.
+local function may_have_recovered(service, now)
+  local cause = health.causes(service)[1] or {}
+  local from, to = swarm.parse_time(cause.since), swarm.parse_time(now)
+  return cause.kind == "loop" and service.running >= service.desired and from and to and to - from < 120 * 1000
+end
+
 -- Groups the services that have the same heading and the same causes. `heading_of(service)` → the heading for one and for several
 local function group_by_cause(s, names, heading_of)
   local groups, by_key = list{}, {}
@@ -164,6 +171,8 @@ findings.tasks_missing = finding {
       local restart = of_engine and restart_plan.fix(s, of_engine.nodes or {})
       if restart then
         found.advice, found.fix, found.evidence[#found.evidence + 1] = nil, restart, of_engine.restart.otherwise
+      elseif may_have_recovered(first, now) then
+        found.wait = { text = "the proof that its new task stays up", timeout = "75s" }
       elseif health.is_stuck(first) then
         found.advice, found.fix = nil, { runbook = "swarm/repair-services" }
       elseif health.can_restart(first) then

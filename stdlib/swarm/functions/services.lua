@@ -65,7 +65,10 @@ services.tasks_may_start = func {
   summary = "tasks_may_start(swarm) → whether a service lacks tasks, and the swarm has a node that may take them",
   call = function(s)
     local lacking = library "swarm/waiting_data".without_held(s, health.survey(s).lacking)
-    return any(lacking, function(name) return not placement.lacks_node(s, s.services[name]) end)
+    return any(lacking, function(name)
+      local is_blocked = any(health.problems(s.services[name]), function(p) return p.kind == "blocked" end)
+      return not (is_blocked or placement.lacks_node(s, s.services[name]))
+    end)
   end,
 }
 

@@ -59,6 +59,7 @@ local one_swarm = {
     volumes = evidence{ type = "list", of = text("name"),
                         description = "its local volumes and folders; only set if a join can start a task" },
     awaits_node = evidence(flag("it has data, and runs with too few tasks, is global, or is scaled to 0")),
+    stack_volumes = evidence{ type = "list", description = "in a stack: its local volumes, as { stack, service, name, target }" },
     may_stay_down = evidence(flag("its restart condition can leave a task down that a stop has ended")),
     has_data = evidence(flag("it writes to a local volume or to a folder of its machine")),
     overlay = flag("the tasks use a network of the swarm, or the routing mesh"),
@@ -68,7 +69,7 @@ local one_swarm = {
     problems = evidence{ type = "list", description = "why tasks are missing or fail, and the state of an update", of = { type = "map", keys = {
       kind = { type = "string", description = "stuck: the tasks wait although nothing is missing, so a restart can help",
                enum = { "stuck", "image", "node", "address", "port", "update", "failure", "ended", "starting", "hanging", "loop",
-                        "mount",
+                        "mount", "blocked",
                         "overlap", "rejected", "stalled", "taskless", "inactive" } },
       tasks = number("number of tasks that do not run because of this cause"), what = text("the cause"), next = text("what a person can do"),
       before_restart = text("what a person must do before a restart can help"), since = text("time of the oldest evidence"),

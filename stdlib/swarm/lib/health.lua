@@ -10,7 +10,7 @@ local no_problems = list{}
 -- The judgement for each kind of problem that is a fault. lib/tasks.lua finds these problems.
 local faults = { loop = "restarting", node = "unplaceable", address = "unplaceable", stuck = "unplaceable", image = "rejected",
                  mount = "rejected", overlap = "rejected", port = "rejected", rejected = "rejected", failure = "failed",
-                   ended = "failed",
+                 ended = "failed", blocked = "rejected",
                  hanging = "starting", stalled = "updating" }
 local updates = { paused = "paused", rollback_paused = "paused", updating = "updating", rollback_started = "updating" }
 

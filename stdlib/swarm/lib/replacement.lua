@@ -10,7 +10,9 @@ local most_names = 500 -- of services in a manifest, which must stay below 64 Ki
 -- The value for the key `origin` of swarm.archive.
 function lib.describe_origin(s, name)
   local services = seen(s, "services")
-  return { engine_id = (s.engines[name] or {}).engine_id, services = services and take(keys(services), most_names) }
+  local volumes = concat(list{}, table.unpack(map(values(filter(services or {}, "stack_volumes")), "stack_volumes")))
+  return { engine_id = (s.engines[name] or {}).engine_id, services = services and take(keys(services), most_names),
+           volumes = volumes[1] and volumes }
 end
 
 -- Without a shell, the certificate with the ID of the swarm is unreadable.

@@ -34,6 +34,8 @@ local function mark_service(view, nodes, entry)
   entry.homes = homes and #homes <= most_homes and copy(homes) or nil
   local mounts = local_data.list_mounts(service)
   entry.has_data = next(mounts) ~= nil or nil
+  local own = entry.has_data and filter(library "app/blocks".list_volumes(service.Spec), "stack")
+  entry.stack_volumes = own and own[1] and own or nil
   local is_parked = entry.mode == "replicated" and entry.desired == 0
   entry.awaits_node = entry.has_data and (lacks_tasks and alive > 0 or is_parked) or nil
   local is_bound = any(entry.constraints or {}, function(source) return string.find(string.lower(source), "^%s*node%.id") end)

@@ -144,6 +144,11 @@ function lib.explain(view, service, task, nodes, container_error)
   local err, name, where = container_error or task.Status.Err or "", service.Spec.Name, text.few_names(nodes)
   local image = (task.Spec.ContainerSpec or {}).Image
   if image and says(err, "no such image") then return missing_image(name, image, nodes) end
+  local folder, volume = string.match(err, "([^%s:]*/volumes/([^/]+)/_data): no such file or directory")
+  if folder then -- see stdlib/app/lib/blocks.lua
+    return { kind = "blocked", what = "the volume " .. volume .. " on " .. where .. " waits for its data",
+             next = "Restore the data with app/restore. To let the service start WITHOUT ITS DATA: mkdir " .. folder }
+  end
   local path = string.match(err, "bind source path does not exist: (.+)$")
   if path or says(err, "bind source path does not exist") then
     return { kind = "mount", what = "the path " .. (path or "of a bind mount") .. " does not exist on " .. where,

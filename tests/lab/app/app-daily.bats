@@ -25,13 +25,6 @@ start_projects() {
 }
 read_notes() { local name; for name in "${@:2}"; do on "$1" "docker exec $name-web-1 cat /notes/text"; done | xargs; }
 
-use_lab_ssh() {
-	mkdir -p "$QUORATE_LAB/bin"
-	printf '#!/bin/sh\nexec /usr/bin/ssh -F %s/ssh_config "$@"\n' "$QUORATE_LAB" | install /dev/stdin "$QUORATE_LAB/bin/ssh"
-	ln -sf "$QUORATE" "$QUORATE_LAB/bin/quorate"
-	PATH=$QUORATE_LAB/bin:$PATH
-}
-
 # Prints the steps of `new site` as a script, with the edits of a person. The input is its output.
 follow_steps() {
 	echo "set -e; cd $1; export XDG_STATE_HOME=\$PWD/state"

@@ -62,6 +62,13 @@ wrap_restic() {
 	{ echo '#!/bin/sh'; cat; echo 'exec /usr/bin/restic "$@"'; } | on node1 'install /dev/stdin /usr/local/sbin/restic'
 }
 
+use_lab_ssh() {
+	mkdir -p "$QUORATE_LAB/bin"
+	printf '#!/bin/sh\nexec /usr/bin/ssh -F %s/ssh_config "$@"\n' "$QUORATE_LAB" | install /dev/stdin "$QUORATE_LAB/bin/ssh"
+	ln -sf "$QUORATE" "$QUORATE_LAB/bin/quorate"
+	PATH=$QUORATE_LAB/bin:$PATH
+}
+
 list_objects() { on "$1" 'docker ps -aq; docker volume ls -q; docker network ls -q; docker images -aq' | sort; }
 keeps_secrets() {
 	run -1 grep -raE "$RESTIC_PASSWORD|the-token-of-the-shop" "$QUORATE_LAB"/journal.db* "$BATS_FILE_TMPDIR"/*.out

@@ -28,7 +28,7 @@ end
 -- → { outputs | failed, unknown, asked (write requests), words (commands), logs, last (body of the last write request) }
 function mocks.act(def, with, answers, o)
   local got, now = { asked = {}, words = {}, logs = {} }, 0
-  local ctx = { run = { id = "r1", since = 0 }, nodes = {} }
+  local ctx = { run = { id = "r1", since = 0 }, nodes = {}, site = { clusters = {} } }
   for node in E.pairs(answers) do ctx.nodes[node] = { address = "10.0.0." .. node:match("%d+") } end
   function ctx.now() now = now + 1000 return now end
   function ctx.sleep() end

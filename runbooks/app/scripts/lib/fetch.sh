@@ -1,5 +1,7 @@
 # shellcheck shell=sh
 # Restores the snapshot BACKUP, which has KIB, into data/tree. The file `fetched` says that this tree is complete and unchanged.
+# For a stack on several machines, PARTS has the rows "NODE ID". A test gets each part in its own folder. A restore gets the data
+# of OWN_PART, which is "-" for none, and the images of all.
 . ./restic.sh # include
 . ./leftovers.sh # include
 
@@ -20,7 +22,7 @@ create_data_folder() {
 $FOLDERS
 END
   remedy="set restore_on"
-  [ "$PURPOSE" = test ] || remedy="restore the files yourself: restic restore $BACKUP --target FOLDER"
+  [ "$PURPOSE" != restore ] || remedy="restore the files yourself: restic restore ${OWN_ID:-$BACKUP} --target FOLDER"
   fail "The backup needs $((KIB / 1024 + 1)) MB, but may take only $(($(spare_kib .) / 1024)) MB in $root. A fifth of the disk" \
     "stays free. Make room$([ ! -d ../staging ] || echo " ($home/staging is only a cache)"), or $remedy"
 }
@@ -35,17 +37,38 @@ reject() {
 }
 
 # A lock would keep a restore waiting for a prune. But a prune moves data, and then deletes the index that restic has read.
+# Arguments: ID FOLDER [OPTION…]
 restore_files() {
+  id=$1 into=$2
+  shift 2
   for _ in 1 2 3; do
     indexes=$(restic list index --no-lock --quiet 2>/dev/null) || true
     status=0
-    watch_disk data/ print_fetched restic restore --no-lock --cache-dir "$root/quorate/.cache" "$BACKUP" --target data/tree ||
+    watch_disk data/ print_fetched restic restore --no-lock --cache-dir "$root/quorate/.cache" "$id" --target "$into" "$@" ||
       status=$?
     [ "$status" != 0 ] && [ "$status" != "$no_room" ] || break
     present=$(restic list index --no-lock --quiet 2>/dev/null) && printf '%s\n' "$indexes" | grep -qvxF "$present" || break
-    rm -rf data/tree
+    rm -rf "$into"
   done
-  return "$status"
+  [ "$status" = 0 ] || reject "restic cannot restore the backup $BACKUP: $(shorten_errors <errors)"
+}
+
+# restore_part NODE ID: all parts share one folder with images and secrets.
+restore_part() {
+  if [ "$PURPOSE" != restore ]; then
+    restore_files "$2" "data/tree/$1"
+  elif [ "$1" = "$OWN_PART" ]; then
+    restore_files "$2" data/tree
+  else
+    restore_files "$2" data/other --include /quorate
+  fi
+  mkdir -p "quorate/parts/$1"
+  mv "$into/quorate/record.json" "$into/quorate/contents" "quorate/parts/$1"
+  (cd "$into/quorate" && find . -type f) | while IFS= read -r file; do
+    mkdir -p "quorate/${file%/*}"
+    [ -e "quorate/$file" ] || mv "$into/quorate/$file" "quorate/$file"
+  done
+  rm -rf "${into:?}/quorate"
 }
 
 # The test must not rely on an image that only this machine has. An image can get another ID in another image store.
@@ -65,14 +88,18 @@ load_images() {
 }
 
 fetch_backup() {
-  ! grep -qsxF "$BACKUP" fetched || return 0
+  ! grep -qsxF "$BACKUP${OWN_PART:+ $OWN_PART}" fetched || return 0
   load_credentials
   remove_fetched
   create_data_folder
-  restore_files || reject "restic cannot restore the backup $BACKUP: $(shorten_errors <errors)"
+  # shellcheck disable=SC2046 # no word or two
+  restore_files "$BACKUP" data/tree $([ "${OWN_PART-}" != - ] || echo --include /quorate)
   mv data/tree/quorate quorate
-  [ "$PURPOSE" = test ] || sync -f data/ & # the disk can work while Docker unpacks
+  while IFS=$tab read -r node part && [ "$node" ]; do restore_part "$node" "$part" </dev/null; done <<END
+${PARTS-}
+END
+  [ "$PURPOSE" != restore ] || sync -f data/ & # the disk can work while Docker unpacks
   load_images
-  [ "$PURPOSE" = test ] || sync -f data/ .
-  echo "$BACKUP" >fetched
+  [ "$PURPOSE" != restore ] || sync -f data/ .
+  echo "$BACKUP${OWN_PART:+ $OWN_PART}" >fetched
 }

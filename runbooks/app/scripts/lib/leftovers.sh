@@ -22,5 +22,16 @@ remove_fetched() {
 remove_leftovers() {
   if [ "$PURPOSE" = backup ] || is_pause_overdue; then end_pause || fail "Docker does not end the pause of a backup"; fi
   [ "$PURPOSE" = backup ] || remove_side_copy
-  [ "$PURPOSE" = restore ] || { remove_fetched; rm -f test-result; }
+  [ "$PURPOSE" = restore ] || remove_fetched
+  [ "$PURPOSE" != test ] || rm -f test-result
+}
+
+claim_work() {
+  find_folders
+  lock_work
+  cd "$work" || exit
+  remove_leftovers
+  rm -f test-result
+  echo "$RUN" >owner
+  sync owner
 }

@@ -1,0 +1,1 @@
+../../../runbooks/app/scripts/lib/locks.sh

@@ -1,0 +1,181 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2154,SC2016
+# A stack with data on several machines.
+
+bats_require_minimum_version 1.5.0
+load ../scenario
+load app
+load stack
+
+# bats test_tags=medium
+@test "a stack of two machines returns to one instant, with a new name for its lost worker" {
+	serve_repository "$BATS_FILE_TMPDIR/server.pid"
+	use_site 'node1, node2'
+	start_plain_stack 'node.hostname == node2'
+	ends 0 diagnose
+	start_client node1 "$BATS_FILE_TMPDIR/client.pid"
+	until_ 60 eval '(($(last_order) > 0))'
+	acknowledged=$(last_order)
+	back_up 'node1, node2'
+	stop_client
+	same '' grep failed "$QUORATE_LAB/orders"
+	ends 0 'run app/test-restore --yes' postgres web
+	order node1 3
+	newest=$(count_orders node1)
+	lose node2
+	use_site 'node1, node2, node3'
+	until_ 90 ends 1 diagnose 'shop_postgres of node2'
+	doubts node2
+	ends 5 'repair --approve app/restore --attest node2 --discard node2' node1
+	ends 0 'repair --approve app/restore --attest node2 --discard node1,node2' 'goes to node3' 'node.hostname==node3'
+	is_whole node1 "$acknowledged"
+	on node1 "test -e $folder/uploads.quorate-before-*/$newest"
+	order node1 1
+	back_up 'node1, node3'
+	keeps_secrets
+
+	# The lost worker returns, with its old data.
+	"$lab" heal node2
+	"$lab" start node2
+	until_ 60 same Ready docker_on node1 node ls -f name=node2 --format '{{.Status}}'
+	ends 0 diagnose
+	back_up
+}
+
+@test "data that a backup cannot copy is named, and a task without data can run anywhere" {
+	on node1 "mkdir -p $QUORATE_LAB/shared"
+	start_stack <<-END
+		  mailer: { image: lab/sleep, deploy: { <<: *deploy, placement: { constraints: [node.hostname == node3] } } }
+	END
+	join node3
+	until_ 60 eval 'docker_on node3 ps -q | grep .'
+	order node1 1
+	ends 0 diagnose
+	back_up 'shop_mailer (it runs outside'
+	ends 0 'run app/test-restore --yes' 'mailer'
+	ends 0 'run app/list' passed 'node1 and node2'
+	use_site node1
+	ends 0 diagnose
+	doubts 'shop_postgres on node2' exclude
+	use_site node2
+	ends 4 'run app/backup --yes' 'Add a manager'
+
+	use_site 'node1, node2, node3'
+	for service in mailer postgres; do
+		docker_on node1 service update -d --mount-add "type=bind,source=$QUORATE_LAB/shared,target=/shared" "shop_$service"
+	done
+	for node in node2 node3; do until_ 90 eval "docker_on $node ps -q -f volume=/shared | grep ."; done
+	await_shop node1
+	doubts 'same folder'
+	use_site 'node1, node2, node3' "$check, exclude: [$QUORATE_LAB/shared]"
+	back_up
+
+	import_images node3 postgres
+	docker_on node1 service update -d --constraint-rm 'node.labels.db == true' --constraint-add node.hostname==node3 shop_postgres
+	until_ 90 ends 1 diagnose 'has moved to node3'
+	doubts 'has moved'
+}
+
+@test "a failed restore goes back on all machines, and holds each service whose data is lost" {
+	start_plain_stack
+	import_images node2 shop
+	deploy blog <<-'END'
+		version: "3.8"
+		volumes: { posts: {} }
+		services:
+		  posts:
+		    image: shop
+		    command: [sh, -c, "echo started >>/data/starts; exec sleep 9999"]
+		    init: true
+		    volumes: ["posts:/data"]
+		    deploy: { endpoint_mode: dnsrr, restart_policy: { delay: 1s }, placement: { constraints: [node.labels.db == true] } }
+	END
+	until_ 60 on node2 "test -s $QUORATE_LAB/node2/data/volumes/blog_posts/_data/starts"
+	use_both() {
+		use_site 'node1, node2' "$1"
+		sed -i '$s/ }$/,/' "$QUORATE_LAB/site.yaml"
+		echo "  blog: { system: app, members: [node1, node2], with: { repository: '$repository'," \
+			"credentials: { from: 'file:restic.env' } } } }" >>"$QUORATE_LAB/site.yaml"
+	}
+	use_both "$check"
+	order node1 2
+	ends 0 'run app/backup --all-clusters --yes'
+	order node1 2
+	renew node2
+	until_ 90 same Down docker_on node1 node ls -f name=node2 --format '{{.Status}}'
+
+	# Only production has a second network.
+	use_both 'restore_check: { web: test ! -e /sys/class/net/eth1 }'
+	ends 1 'run app/restore --cluster shop --yes --discard node1' 'shop_postgres stays held'
+	same 4 count on node1 "ls $folder/uploads"
+	same '' docker_on node2 ps -q
+	use_both "$check"
+	ends 0 'run app/restore --cluster shop --yes --discard node1' 'does not get the label db'
+	same '2 2 2' ask_shop node1 audit
+	same '' docker_on node2 ps -qf name=blog
+	ends 0 'run app/restore --cluster blog --yes'
+	same 2 count on node2 "cat $QUORATE_LAB/node2/data/volumes/blog_posts/_data/starts"
+	ends 0 diagnose
+}
+
+@test "after the loss of all machines, one repair brings back the swarm and the stack, and nothing starts empty" {
+	serve_repository "$BATS_FILE_TMPDIR/server.pid"
+	start_stack 'node.hostname == node2' <<-'END'
+		  guard:
+		    image: lab/sleep
+		    command: [sh, -c, "test -e /more/used || echo empty >>/flags/empty; touch /more/used; exec sleep 9999"]
+		    init: true
+		    volumes: ["more:/more", "/var/tmp/flags:/flags"]
+		    deploy: { <<: *deploy, placement: { constraints: [node.role == manager] } }
+	END
+	on node1 'mkdir /var/tmp/flags'
+	until_ 60 on node1 'test -s /var/tmp/flags/empty'
+	use_site 'node1, node2' "$check, exclude: [/var/tmp/flags]"
+	sed -i /node3/d "$QUORATE_LAB/site.yaml"
+	add_engines
+	order node1 3
+	back_up
+	ends 0 "run swarm/backup --yes --input file=$QUORATE_LAB/backups/swarm.tar.gz --input outage=true
+		--accept-risk swarm.held_quorum"
+	[[ $(jq '.volumes | length' "$QUORATE_LAB/backups/swarm.tar.gz.json") = 3 ]]
+	await_shop node1
+	until_ 180 ends 0 diagnose # after the engine's restart, web has failed until it reached its database
+	ends 0 'check --live' 'node2 is lost'
+	[[ $(said "$screen") != *'not covered'* ]]
+	renew node1
+	renew node2
+	rm -r "$QUORATE_LAB"/journal.db*
+	on node1 'mkdir /var/tmp/flags'
+	ends 0 'repair --yes --approve swarm/restore --approve app/restore --approve swarm/clean-nodes' blocked
+	same '3 3 3' ask_shop node1 audit
+	same '' on node1 ls /var/tmp/flags
+	back_up
+}
+
+@test "a prune deletes the parts with their head, and a backup without a part is named" {
+	start_plain_stack
+	order node1 1
+	back_up
+	back_up
+	ends 0 'run app/test-restore --yes'
+	ask_restic backup -q --stdin --host lab-shop@node2 --tag part,at=1,run=r1,pause=1 <<<headless
+	ask_restic backup -q --stdin --host lab-other@node2 --tag part,at=1,run=r1,pause=1 <<<stranger
+	ends 0 'run app/prune --yes --input daily=1 --input weekly=0 --input monthly=0'
+	same 3 count_snapshots --tag part
+	same 0 count_snapshots --tag draft
+	ends 0 'run app/test-restore --yes'
+	ask_restic forget -q "$(ask_restic snapshots --json --host lab-shop@node2 | jq -r '.[0].id')"
+	ends 0 'run app/list' 'THE PART OF node2'
+	ends 4 'run app/restore --yes --discard node1,node2' 'part of node2'
+}
+
+@test "new site finds the members of a stack" {
+	start_plain_stack
+	use_lab_ssh
+	export SITE=$BATS_TEST_TMPDIR/home/site.yaml
+	run -0 quorate new site "${SITE%/*}" --from "ssh://root@$(address_of node1)"
+	[[ $output = *'shop on node1 and node2'* ]]
+	grep -q 'needs: .swarm' "$SITE"
+	until_ 120 ends 0 diagnose # web has failed until its database ran
+	ends 0 'new site --update' 'no new application'
+}
