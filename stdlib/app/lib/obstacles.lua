@@ -151,7 +151,8 @@ function obstacles.refuse(m, record, decided)
   local others, own_ports = obstacles.list_others(m), {}
   local found, notes = check_links(record.layout, rows)
   found = concat(images.list_absent(record), check_sources(m, record, rows), found)
-  for _, container in ipairs(filter(m:list(), lib.is_up)) do
+  -- A task that keeps failing can have had its port a moment ago.
+  for _, container in ipairs(filter(m:list(), function(one) return lib.is_up(one) or lib.label(one, "swarm.task.id") end)) do
     for _, bindings in pairs(container.HostConfig.PortBindings or {}) do
       for _, binding in ipairs(bindings) do own_ports[binding.HostPort] = true end
     end

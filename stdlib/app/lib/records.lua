@@ -26,6 +26,7 @@ function records.read_whole(m)
   local rows = lib.read_rows(m:ask("cat", m.work .. "/quorate/loaded", m.work .. "/quorate/contents"))
   if whole.parts then add_parts(m, whole) end
   whole.images, whole.kib = to_map(rows.image or {}, lib.key_of, function(row) return row[2] end), sum(rows.size, lib.key_of)
+  if not (whole.parts or m.job.part) then whole.borrowed = images.borrow(m, whole) end
   m.whole = whole
   return whole
 end
@@ -43,7 +44,7 @@ function records.read_own(m)
   local whole, part = records.read_whole(m), m.job.part
   m.own = part == "-" and create_empty(whole) or part and whole.parts[part] or whole
   m.own.images = whole.images
-  m.own.borrowed = images.borrow(m, m.own)
+  m.own.borrowed = m.own.borrowed or images.borrow(m, m.own)
   return m.own
 end
 

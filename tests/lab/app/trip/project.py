@@ -25,6 +25,7 @@ class Project:
     excluded: list[str] = field(default_factory=list)
     idle: list[str] = field(default_factory=list)
     stopped: list[str] = field(default_factory=list)
+    env_files: list[tuple[str, str]] = field(default_factory=list)  # the service, and the path
     number: int = 0
 
     def name(self, kind: str) -> str:
@@ -139,10 +140,14 @@ class Document:
                 long_form = {"source": name, "target": target, "uid": "999", "gid": "33", "mode": 0o440}
                 service.setdefault(kind, []).append(long_form if project.maybe(0.5) else name)
 
-    def add_settings(self, service: Map) -> None:
+    def add_env_file(self, name: str) -> str:
+        self.project.env_files.append((name, self.project.add_variables()))
+        return self.project.env_files[-1][1]
+
+    def add_settings(self, name: str, service: Map) -> None:
         project = self.project
         if project.maybe(0.5):
-            path = self.refer(project.add_variables())
+            path = self.refer(self.add_env_file(name))
             optional = [{"path": path}, {"path": "./absent.env", "required": False}]
             plain = path if project.maybe(0.5) else [path]
             service["env_file"] = optional if project.maybe(0.3, (2, 24)) else plain
@@ -164,14 +169,14 @@ class Document:
         others = [other for other in self.top["services"] if other not in project.idle + project.stopped]
         self.add_mounts(service)
         self.add_copied_files(service)
-        self.add_settings(service)
+        self.add_settings(name, service)
         if others and project.maybe(0.15) and "tmpfs" not in str(self.top["services"][others[0]]):  # Docker 20.10 refuses it
             service["volumes_from"] = [others[0]]
         if project.maybe(0.15) and not {"container_name", "mac_address"} & service.keys():
             service["deploy"] = {"replicas": 2}
         if project.maybe(0.3):
             path = project.choose_path("base", ".yaml")
-            base = {"env_file": [project.refer(project.add_variables(), os.path.dirname(path))]}
+            base = {"env_file": [project.refer(self.add_env_file(name), os.path.dirname(path))]}
             project.files[path] = json.dumps({"services": {"base": base}}, indent=1)
             service["extends"] = {"file": self.refer(path), "service": "base"}
         if others and project.maybe(0.2):
@@ -197,6 +202,8 @@ class Document:
 def add_override(project: Project, service: str) -> None:
     text = f"services:\n  {service}:\n    environment: {{ OVERRIDE: '1' }}\n"
     if project.maybe(0.6, (2, 24, 4)):
+        for path in [path for owner, path in project.env_files if owner == service]:
+            del project.files[path]  # Compose no longer reads it
         variables = json.dumps(project.refer(project.add_variables(), FOLDER))
         text += f"    env_file: !override [{variables}]\n    extra_hosts: !reset []\n"
         text += f"---\nservices: {{ {service}: {{ labels: {{ document: second }} }} }}\n"
