@@ -103,7 +103,7 @@ generate_service() {
 	local node mount place
 	node=$(pick "node $1" node{1..3})
 	case $(pick "mount $1" volume volume bind none) in
-	volume) mount="'$1:/data'" ;;
+	volume) mount="'data_$1:/data'" ;;
 	bind) mount="'/var/tmp/$1:/data'" && each_node "mkdir -p /var/tmp/$1" ;;
 	esac
 	case $(pick "place $1" label host id free global) in
@@ -129,13 +129,13 @@ each_node() { local node; for node in node{1..3}; do on "$node" "$@"; done; }
 		{
 			echo 'version: "3.8"'
 			echo 'secrets: { token: { external: true } }'
-			echo 'volumes: { a: {}, b: {}, c: {}, d: {} }'
+			echo 'volumes: { data_a: {}, data_b: {}, data_c: {}, data_d: {} }'
 			echo services:
 			for name in a b c d; do generate_service "$name"; done
 		} >"$BATS_TEST_TMPDIR/stack.yaml"
 		sed "s/^/# $seed /" "$BATS_TEST_TMPDIR/stack.yaml" | tail -n 4 >&3
 		deploy shop <"$BATS_TEST_TMPDIR/stack.yaml"
-		until_ 120 same "$tasks" count_tasks
+		until_ 40 same "$tasks" count_tasks || { docker_on node1 stack ps --no-trunc shop; docker_on node1 node ls; false; }
 		for node in node{1..3}; do trees "$node" fill; done
 		before=$(observe)
 		back_up
