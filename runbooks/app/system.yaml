@@ -1,4 +1,4 @@
-# A Compose project or a Swarm stack on one machine. Further members are spare machines.
+# A Compose project on one machine, or a Swarm stack. Further members are spare machines.
 inputs:
   repository:
     type: string

@@ -40,12 +40,12 @@ local function add_gap(result, node, names, words)
   result.gaps[#result.gaps + 1] = names[1] and node .. ": " .. string.format(words, text.names(names, 20)) or nil
 end
 
--- → { node, rows, projects, loose, is_manager, managers }
+-- → { node, rows, projects, loose, is_manager, managers, size }. Only a manager knows the size of its swarm
 local function read_machine(machine)
   local rows = lib.read_rows(machine.stdout)
   local engine, projects, loose = (rows.engine or {})[1] or {}, group(read_containers(rows))
   return { node = machine.node, rows = rows, projects = projects, loose = loose, managers = list{ table.unpack(engine, 3) },
-           is_manager = engine[2] == "true" or engine[1] == "1" }
+           is_manager = engine[2] == "true" or engine[1] == "1", size = tonumber(engine[1] or "") or 0 }
 end
 
 local function list_swarm(machines, own)
@@ -54,16 +54,19 @@ local function list_swarm(machines, own)
   end)
 end
 
-local function is_covered(clusters, name, machines)
-  return any(clusters, function(cluster)
+local function find_cluster(clusters, name, machines)
+  return (find(clusters, function(cluster)
     return ((cluster.with or {}).project or cluster.name) == name and
       any(machines, function(machine) return contains(cluster.members, machine.node) end)
-  end)
+  end))
 end
 
--- The members of a stack are the machines of its tasks, and a manager. → "stateless", "unmanaged" or nil
+-- The members of a stack are the machines of its tasks, and a manager. → "stateless", "unseen", "unmanaged" or nil
 local function add_project(result, name, hosts, machines)
-  if not any(hosts, function(host) return host.projects[name].has_data end) then return "stateless" end
+  if not any(hosts, function(host) return host.projects[name].has_data end) then
+    return hosts[1].projects[name].is_stack and any(machines, function(one) return one.size > #machines end) and "unseen" or
+      "stateless"
+  end
   local manager = find(concat(hosts, machines), "is_manager")
   if hosts[1].projects[name].is_stack and not manager then return "unmanaged" end
   local members = map(hosts, "node")
@@ -73,17 +76,22 @@ local function add_project(result, name, hosts, machines)
 end
 
 local function add_machine(result, own, machines, clusters)
-  local fellows, left_out = list_swarm(machines, own), { stateless = list{}, unmanaged = list{} }
+  local fellows, left_out = list_swarm(machines, own), { stateless = list{}, unseen = list{}, unmanaged = list{} }
+  local outside = list{}
   for name, project in pairs(own.projects) do
     local scope = project.is_stack and fellows or list{ own }
     local hosts = filter(scope, function(machine) return (machine.projects[name] or {}).is_stack == project.is_stack end)
-    local reason = hosts[1] == own and not is_covered(clusters, name, scope) and add_project(result, name, hosts, scope)
+    local cluster = find_cluster(clusters, name, scope)
+    outside[#outside + 1] = cluster and project.has_data and not contains(cluster.members, own.node) and cluster.name or nil
+    local reason = hosts[1] == own and not cluster and add_project(result, name, hosts, scope)
     if reason then table.insert(left_out[reason], name) end
   end
   local idle = filter(unique(lib.column(own.rows, "volume")), function(name)
     return name ~= "" and not any(fellows, function(machine) return machine.projects[name] end) and
-      not is_covered(clusters, name, fellows)
+      not find_cluster(clusters, name, fellows)
   end)
+  add_gap(result, own.node, outside, "these stacks have data here, so add this machine to their `members`: %s")
+  add_gap(result, own.node, left_out.unseen, "these stacks can have data on a machine of the swarm that has not answered: %s")
   add_gap(result, own.node, left_out.unmanaged, "these stacks get a cluster when quorate has a shell on a manager: %s")
   add_gap(result, own.node, sorted(idle), "these projects have only volumes, and get a cluster when they have containers: %s")
   add_gap(result, own.node, own.loose,

@@ -109,4 +109,17 @@ test("each project with data gets a cluster, and all other data is named", funct
   has(propose(1).notes[1], ": watch")
 end)
 
+test("a stack can have data on a silent machine, and a machine with its data must be a member", function()
+  local task = "container\t/t\trunning\t\t\t\tshop\n"
+  local function gaps(size, worker, clusters)
+    local manager = { node = "m", stdout = task .. "engine\t" .. size .. "\ttrue\tid\n" }
+    return table.concat(app.propose_clusters(list{ manager, worker }, clusters or list{}).gaps, "|")
+  end
+  same("", gaps(1))
+  has(gaps(2), "has not answered: shop")
+  local worker = { node = "w", stdout = task .. "mount\t/t\tvolume\ttrue\t/v\nengine\t0\tfalse\tid\n" }
+  has(gaps(2, worker, list{ { name = "shop", members = list{ "m" } } }), "w: these stacks have data here")
+  same("", gaps(2, worker, list{ { name = "shop", members = list{ "m", "w" } } }))
+end)
+
 H.run()

@@ -173,4 +173,14 @@ test("a new gap in the gossip is a fault as soon as a task depends on it", funct
   same("fault", severity{ id3 = 1 })
 end)
 
+test("a gap to a machine that does not answer at all is not blamed on its ports", function()
+  local function advice(answers)
+    return judge{ change = function(s)
+      s.gossip_gap, s.engines.node3.answers = { from = "node1", missing = E.list{ "node3" } }, answers
+    end }.advice
+  end
+  same("Check that", advice(false):sub(1, 10))
+  same("Open TCP a", advice(true):sub(1, 10))
+end)
+
 H.run()

@@ -156,7 +156,8 @@ static const char *describe_cheaper(const struct repair *r) {
     const char *advice = val_get_str(r->seen, "advice", NULL), *warning = warning_of_excluded(r);
     if (!advice || val_get_bool(r->seen, "is_direct", false))
         return NULL;
-    return warning ? arena_printf(r->arena, "%s %s", with_period(r->arena, advice), warning) : with_period(r->arena, advice);
+    return warning ? arena_printf(r->arena, "%s Apart from this: %s", warning, with_period(r->arena, advice))
+                   : with_period(r->arena, advice);
 }
 
 /* Without a terminal, the cheaper repair is the next step at the end, where a long plan cannot hide it. */

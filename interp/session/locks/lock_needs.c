@@ -88,7 +88,8 @@ const struct val *lock_expect_minority(struct app *c, const struct runbook *rb) 
     size_t nmembers = 0, nengines = 0;
     for (size_t i = 0; i < val_len(hosts); i++) {
         nmembers += shells_kind(c->task_world.shells, val_cstr(val_at(hosts, i))) != SHELL_NONE;
-        if (shells_contact(c->task_world.shells, val_cstr(val_at(hosts, i))) == SHELL_UNREACHED)
+        if (shells_contact(c->task_world.shells, val_cstr(val_at(hosts, i))) == SHELL_UNREACHED ||
+            shells_lack_route(c->task_world.shells, val_cstr(val_at(hosts, i))))
             val_list_add(a, members, val_at(hosts, i));
     }
     const bool needs_site = rb->lock ? runbook_reaches_beyond_lock(c, rb) : nmembers || runbook_needs_lock(c, rb);

@@ -273,8 +273,9 @@ static void say_remarks(struct tree_builder *b, struct instance *in) {
     if (st->retry.attempts > 1 && !is_brief)
         say(a, in, TEXT_REMARK, arena_printf(a, "(up to %d attempts)", st->retry.attempts));
     for (size_t i = 0; lacks_settings && i < st->npre; i++)
-        say(a, in, TEXT_REMARK, arena_printf(a, "(first %s %s)", st->pre[i].is_warning ? "warns unless" : "checks that",
-                                             as_code(b, val_cstr(val_one_line(a, val_str(a, st->pre[i].expr->text))))));
+        if (!(l->is_shipped && st->pre[i].is_warning))
+            say(a, in, TEXT_REMARK, arena_printf(a, "(first %s %s)", st->pre[i].is_warning ? "warns unless" : "checks that",
+                                                 as_code(b, val_cstr(val_one_line(a, val_str(a, st->pre[i].expr->text))))));
     if (lacks_settings && !l->is_shipped)
         say_verify(b, in, st);
     if (!is_brief)

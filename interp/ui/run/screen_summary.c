@@ -268,8 +268,8 @@ bool summary_print(const struct summary *v, const struct run *r, struct style s,
                                lost, suggest(a, "diagnose", NULL, NULL)));
     else if (lost && r->rb->cluster) /* it has no followers */
         para_line(out, s, 0, 6, LOOK_WARN,
-                  arena_printf(a, "NEVER start %s where clients can reach it, because %s would run twice.", lost,
-                               r->rb->cluster->name));
+                  arena_printf(a, "NEVER start the old disk of %s where clients can reach it, because %s would run twice.",
+                               lost, r->rb->cluster->name));
     else if (lost)
         para_line(out, s, 0, 6, LOOK_WARN, arena_printf(a, "NEVER start the old disks of %s again. They would continue the old cluster.", lost));
     const bool has_kept = val_len(kept_texts(a, r)) > 0;

@@ -1,4 +1,4 @@
-# A Compose project or a Swarm stack on one machine. `quorate doc app` lists the settings.
+# A Compose project or a Swarm stack. `quorate doc app` lists the settings.
 site: apps
 
 nodes:

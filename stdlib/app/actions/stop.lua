@@ -11,7 +11,11 @@ local function remove_services(m, ignored)
   end
   local present, mark = stack.list_services(m), "quorate.side=" .. m.job.project .. "-keeper"
   for _, task in ipairs(present[1] and filter(list_tasks(), lib.is_up) or {}) do
-    m.all[task.on]:docker("create", "--label", mark, "--network", "none", "--volumes-from", task.Id, task.Image, "never-started")
+    local anonymous = filter(task.Mounts, function(mount) return mount.Name and lib.is_anonymous(mount.Name) end)
+    local options = map(anonymous, function(mount) return "--volume=" .. mount.Name .. ":" .. mount.Destination end)
+    if options[1] then
+      m.all[task.on]:docker("create", "--label", mark, "--network", "none", options, task.Image, "never-started")
+    end
   end
   if present[1] then m:docker("service", "rm", map(present, "ID")) end
   for _ = 1, 600 do

@@ -129,7 +129,7 @@ local function describe_outside_data(s)
   return map(filter(select_outside(s, tasks), function(task) return next(view.writes[task.service] or {}) end), function(task)
     local names = text.names(values(view.writes[task.service]))
     return task.service .. " writes to " .. names .. " on " .. (view.nodes[task.node] or task.node) .. ", which is no member " ..
-      "that answers. Add this machine to `members`. If this is only a cache, add " .. names .. " to `exclude`."
+      "that answers. Start this machine, or add it to `members`. If this is only a cache, add " .. names .. " to `exclude`."
   end)
 end
 

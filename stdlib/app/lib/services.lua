@@ -65,8 +65,14 @@ local function list_homes(m, name, spec)
   return filter(values(m.all), function(own) return has_files(own, mounts) end)
 end
 
+-- Several tasks must not share the anonymous volumes of one of them.
+local function has_one_task(spec, containers)
+  return count(containers, function(container) return lib.label(container, "swarm.service.name") == spec.Name end) == 1 and
+    ((spec.Mode.Replicated or {}).Replicas or 1) == 1
+end
+
 -- A task would pull its tag again, and a loaded image has no digest of a registry. Only the ID keeps the image of the backup.
--- But two image stores give it different IDs. → the machines that have it
+-- But two image stores give it different IDs. → the machines that have it, and whether only they can know this name
 local function choose_image(m, spec, task, homes)
   local architecture = records.part_of(m:read_whole(), task).architecture
   local function find_id(own) return own.info.Architecture == architecture and own:read_record().images[task.Image] or nil end
@@ -75,7 +81,7 @@ local function choose_image(m, spec, task, homes)
   local ids, container = unique(map(holders, find_id)), spec.TaskTemplate.ContainerSpec
   container.Image = ids[2] and "quorate.invalid/restored:" .. string.sub(task.Image, 8) or ids[1]
   for _, own in ipairs(ids[2] and holders or {}) do own:docker("tag", find_id(own), container.Image) end
-  return holders
+  return holders, ids[2] ~= nil
 end
 
 -- A new service would run its finished job again. Returns a sentence for such a service.
@@ -87,34 +93,38 @@ local function create(m, spec, has_run)
   return is_held and spec.Name .. " had ended, so it has 0 replicas." or nil
 end
 
-local function describe_constraints(spec, before)
+local function describe_constraints(spec, before, has_data)
   local now = table.concat(get_constraints(spec), ", ")
   return now ~= table.concat(before, ", ") and spec.Name .. " now has " .. (now ~= "" and "the constraints " .. now or
-    "no constraint") .. ". Correct your stack file before you deploy it, or the service can start without its data." or nil
+    "no constraint") .. (not has_data and ", and runs only where its image is. It can lack tasks until the next deployment." or
+    ". Correct your stack file before you deploy it, or the service can start without its data.") or nil
 end
 
 -- → sentences
 local function restore_service(m, spec, whole, all_nodes, renamed)
   local homes, before, notes = list_homes(m, spec.Name, spec), get_constraints(spec), list{}
   local task = stack.find_task(homes[1] and homes[1]:read_record().containers or whole.containers, spec.Name)
-  local holders = task and choose_image(m, spec, task, homes)
+  local holders, has_own_name = nil, false
+  if task then holders, has_own_name = choose_image(m, spec, task, homes) end
   local container = spec.TaskTemplate.ContainerSpec
-  local mounts = task and lib.name_volumes(container.Mounts, task) -- a new task would get new anonymous volumes
-  if mounts and not homes[2] then container.Mounts = mounts end
-  notes[1] = mounts and homes[2] and #mounts > #(container.Mounts or {}) and spec.Name .. " gets new anonymous volumes, as " ..
-    "after each update. The restored ones are unused." or nil
+  if task and has_one_task(spec, whole.containers) then
+    container.Mounts = lib.name_volumes(container.Mounts, task) -- a new task would get new anonymous volumes
+  elseif task and lib.name_volumes(nil, task)[1] then
+    notes[1] = spec.Name .. " gets new anonymous volumes, as after each update. The restored ones are unused."
+  end
   translate(spec, renamed)
-  local allowed = lib.some(homes) or holders
+  -- A machine outside the members still has the image of its task.
+  local outside = (whole.outside or {})[lib.short_name(m.job.project, spec.Name)]
+  local allowed = lib.some(homes) or (has_own_name or not outside) and holders
   local hosts = map(nodes.list_fitting(all_nodes, spec), function(id) return all_nodes[id].host end)
   local has_namesake = allowed and not allowed[2] and hosts[2] and #unique(concat(hosts, allowed[1].info.Name)) == 1 and
     table.concat(before, ",") == table.concat(get_constraints(spec), ",")
   if allowed then confine(spec, all_nodes, task and list_ids(homes) or {}, list_ids(allowed)) end
   notes[#notes + 1] = has_namesake and spec.Name .. " is bound to the ID of its node, because the swarm has an old record " ..
-    "of the same name. Run swarm/clean-nodes before you deploy the stack again." or describe_constraints(spec, before)
-  local host = not task and (whole.outside or {})[lib.short_name(m.job.project, spec.Name)]
-  notes[#notes + 1] = host and spec.Name .. " ran on " .. host .. ", which is no member. It pulls its image, and quorate has " ..
-    "not tested it." or nil
-  return concat(notes, list{ create(m, spec, task ~= nil or host) })
+    "of the same name. Run swarm/clean-nodes before you deploy the stack again." or describe_constraints(spec, before, homes[1])
+  notes[#notes + 1] = outside and not allowed and spec.Name .. " ran on " .. outside .. ", which is no member. That machine " ..
+    "needs its image, and quorate has not tested it there." or nil
+  return concat(notes, list{ create(m, spec, task ~= nil or outside) })
 end
 
 local function list_names(m) return map(stack.list_services(m), function(service) return service.Spec.Name end) end
@@ -186,12 +196,12 @@ function services.bring_back(m, former)
   for _, spec in ipairs(filter(former.services, function(one) return not contains(existing, one.Name) end)) do
     local task, container = stack.find_task(former.containers, spec.Name), spec.TaskTemplate.ContainerSpec
     local places, before = (former.places or {})[spec.Name] or list{}, get_constraints(spec)
-    if task and not places[2] then container.Mounts = lib.name_volumes(container.Mounts, task) end
+    if task and has_one_task(spec, former.containers) then container.Mounts = lib.name_volumes(container.Mounts, task) end
     local sources = keys(local_data.list_mounts { Spec = spec })
     local will_run = spec.Mode.Global or spec.Mode.Replicated and spec.Mode.Replicated.Replicas > 0
     local homes = sources[1] and will_run and (lib.some(places) or find_data(m, sources))
     if homes and homes[1] then confine(spec, all_nodes, places, homes) end
-    notes[#notes + 1] = describe_constraints(spec, before)
+    notes[#notes + 1] = describe_constraints(spec, before, true)
     notes[#notes + 1] = homes and not homes[1] and spec.Name .. " stays held, because no machine has its data. To start it " ..
       "empty: " .. hold(spec) .. "." or nil
     notes[#notes + 1] = create(m, spec, task ~= nil or places[1] ~= nil)

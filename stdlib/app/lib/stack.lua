@@ -87,11 +87,12 @@ function stack.list_lacks(m, found, records, head)
     local host = (head.outside or {})[service]
     if not any(records, function(record) return stack.find_task(record.containers, name) ~= nil end) then
       local unsaved = filter(values(not host and head.swarm and head.swarm.writes[service] or {}), function(source)
-        return string.sub(source, 1, 1) == "/" and not any(records, function(record)
+        local is_anonymous = string.find(source, "^[^/]*:") ~= nil
+        return not is_anonymous and not any(records, function(record)
           return record.layout.sources[source] or record.layout.written[source] or record.layout.links[source]
         end)
       end)
-      lacking[#lacking + 1] = "the image of " .. name .. (unsaved[1] and " and its folder " .. text.names(unsaved) or "") ..
+      lacking[#lacking + 1] = "the image of " .. name .. (unsaved[1] and " and its data in " .. text.names(unsaved) or "") ..
         (host and " (it runs outside the members)" or " (it has no task)")
     end
   end

@@ -35,8 +35,8 @@ function applications.warn_of_volumes(state)
     return service.local_volume and not library "swarm/objects".is_of_product("services", name) and
       not any(stacks, function(member) return contains(member.stack, name) end)
   end))
-  return names[1] and "a backup of the swarm lacks the local volumes of " .. text.few_names(names) .. ". For a stack on one " ..
-    "machine, add a cluster with the system app (quorate doc app)"
+  return names[1] and "a backup of the swarm lacks the local volumes of " .. text.few_names(names) .. ". For each " ..
+    "stack, add a cluster with the system app (quorate doc app)"
 end
 
 return applications

@@ -96,6 +96,12 @@ function lib.find(s)
       "docker network inspect -f '{{.Peers}}' ingress"
     r.is_harmless = gap.is_new and #links == 0 and not has_overlay_tasks(s, gap.missing)
     if gap.is_new and not gap.is_outside then r.advice = "If a node has just started, wait two minutes. " .. r.advice end
+    -- The swarm needs some time to notice that a machine is off.
+    local silent = not gap.is_outside and filter(gap.missing, function(name) return (s.engines[name] or {}).answers == false end)
+    if silent and #silent == #gap.missing then
+      r.what = "Neither " .. gap.from .. " nor quorate has contact with " .. text.few_names(silent)
+      r.evidence, r.advice = list{ "The swarm still calls it ready" }, "Check that this machine runs. If it does: " .. r.advice
+    end
   elseif all(links, "has_ping") then
     blame_checksums(s, r)
   elseif all(links, "has_open_ports") then

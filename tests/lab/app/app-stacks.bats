@@ -169,6 +169,28 @@ load stack
 	ends 4 'run app/restore --yes --discard node1,node2' 'part of node2'
 }
 
+@test "a restore keeps tmpfs, replicas and tasks outside the members, and the backup names an idle volume" {
+	form_swarm node2 node3
+	on node2 'docker volume create ledger'
+	deploy shop <<-'END'
+		version: "3.8"
+		volumes: { data: {}, ledger: { external: true } }
+		x-second: &second { endpoint_mode: dnsrr, placement: { constraints: [node.hostname == node2] } }
+		services:
+		  store: { image: lab/sleep, volumes: ["data:/data", { type: tmpfs, target: /dev/shm }], deploy: *second }
+		  twin: { image: lab/sleep, volumes: [/data], deploy: { <<: *second, replicas: 2 } }
+		  batch: { image: lab/sleep, volumes: ["ledger:/data"], deploy: { <<: *second, replicas: 0 } }
+		  proxy: { image: lab/sleep, deploy: { mode: global, endpoint_mode: dnsrr } }
+	END
+	list_replicas() { docker_on node1 service ls --format '{{.Replicas}}' | xargs; }
+	until_ 60 same '0/0 3/3 1/1 2/2' list_replicas
+	use_site 'node1, node2' ''
+	back_up 'its data in ledger'
+	ends 0 'run app/restore --yes --discard node1,node2' 'shop_proxy ran on node3' 'shop_twin gets new anonymous volumes'
+	until_ 30 same '0/0 3/3 1/1 2/2' list_replicas
+	same 2 count on node2 "docker ps -qf name=twin | xargs docker inspect -f '{{range .Mounts}}{{.Name}}{{end}}' | sort -u"
+}
+
 @test "new site finds the members of a stack" {
 	start_plain_stack
 	use_lab_ssh
