@@ -72,16 +72,23 @@ local function has_one_task(spec, containers)
 end
 
 -- A task would pull its tag again, and a loaded image has no digest of a registry. Only the ID keeps the image of the backup.
--- But two image stores give it different IDs. → the machines that have it, and whether only they can know this name
-local function choose_image(m, spec, task, homes)
+-- But two image stores give it different IDs. A machine outside the members still has the image of its task, which is the same
+-- only with a digest. → the machines to which the service must be confined, or nil
+local function choose_image(m, spec, task, homes, runs_outside)
   local architecture = records.part_of(m:read_whole(), task).architecture
   local function find_id(own) return own.info.Architecture == architecture and own:read_record().images[task.Image] or nil end
   local holders = filter(values(m.all), find_id)
   if not holders[1] or not all(homes, find_id) then return nil end
   local ids, container = unique(map(holders, find_id)), spec.TaskTemplate.ContainerSpec
+  if runs_outside and not string.find(container.Image, "sha256:") then
+    for _, own in ipairs(holders) do
+      if not own:get("/images/" .. container.Image .. "/json") then own:docker("tag", find_id(own), container.Image) end
+    end
+    return nil
+  end
   container.Image = ids[2] and "quorate.invalid/restored:" .. string.sub(task.Image, 8) or ids[1]
   for _, own in ipairs(ids[2] and holders or {}) do own:docker("tag", find_id(own), container.Image) end
-  return holders, ids[2] ~= nil
+  return (ids[2] or not runs_outside) and holders or nil
 end
 
 -- A new service would run its finished job again. Returns a sentence for such a service.
@@ -104,8 +111,8 @@ end
 local function restore_service(m, spec, whole, all_nodes, renamed)
   local homes, before, notes = list_homes(m, spec.Name, spec), get_constraints(spec), list{}
   local task = stack.find_task(homes[1] and homes[1]:read_record().containers or whole.containers, spec.Name)
-  local holders, has_own_name = nil, false
-  if task then holders, has_own_name = choose_image(m, spec, task, homes) end
+  local outside = (whole.outside or {})[lib.short_name(m.job.project, spec.Name)]
+  local holders = task and choose_image(m, spec, task, homes, outside and not homes[1])
   local container = spec.TaskTemplate.ContainerSpec
   if task and has_one_task(spec, whole.containers) then
     container.Mounts = lib.name_volumes(container.Mounts, task) -- a new task would get new anonymous volumes
@@ -113,17 +120,15 @@ local function restore_service(m, spec, whole, all_nodes, renamed)
     notes[1] = spec.Name .. " gets new anonymous volumes, as after each update. The restored ones are unused."
   end
   translate(spec, renamed)
-  -- A machine outside the members still has the image of its task.
-  local outside = (whole.outside or {})[lib.short_name(m.job.project, spec.Name)]
-  local allowed = lib.some(homes) or (has_own_name or not outside) and holders
+  local allowed = lib.some(homes) or holders
   local hosts = map(nodes.list_fitting(all_nodes, spec), function(id) return all_nodes[id].host end)
   local has_namesake = allowed and not allowed[2] and hosts[2] and #unique(concat(hosts, allowed[1].info.Name)) == 1 and
     table.concat(before, ",") == table.concat(get_constraints(spec), ",")
   if allowed then confine(spec, all_nodes, task and list_ids(homes) or {}, list_ids(allowed)) end
   notes[#notes + 1] = has_namesake and spec.Name .. " is bound to the ID of its node, because the swarm has an old record " ..
     "of the same name. Run swarm/clean-nodes before you deploy the stack again." or describe_constraints(spec, before, homes[1])
-  notes[#notes + 1] = outside and not allowed and spec.Name .. " ran on " .. outside .. ", which is no member. That machine " ..
-    "needs its image, and quorate has not tested it there." or nil
+  notes[#notes + 1] = outside and not allowed and spec.Name .. " ran on " .. outside .. ", which is no member. So it " ..
+    "uses the image " .. container.Image .. ", and quorate has not tested it there." or nil
   return concat(notes, list{ create(m, spec, task ~= nil or outside) })
 end
 
