@@ -14,7 +14,7 @@ local hold = { node = "w", id = "id-w", key = key, identity = "old", name = "sho
 -- A worker without containers. `changes` replaces fields of its `swarm`.
 local function machine(name, changes)
   local swarm = { id = "id-" .. name, managers = list{ "id-m" }, nodes = {}, tasks = list{}, has_stack = true, writes = {},
-                  holds = list{}, remembered = list{}, last_nodes = {}, mounted = {}, folders = {}, ended = {} }
+                  holds = list{}, remembered = list{}, last_nodes = {}, mounted = {}, remote = {}, folders = {}, ended = {} }
   for field, value in pairs(changes or {}) do swarm[field] = value end
   local layout = { data = list{}, idle_data = list{} }
   return { role = "down", value = { swarm = swarm, runs = true, evidence = list{}, layout = layout } }
@@ -52,6 +52,15 @@ test("a silent machine is a fault only if the swarm has lost its task", function
   local _, fault = combine { m = manager(), w = { role = "down", unreachable = true } }
   has(fault.message, "does not answer: shop_db of w")
   same("app/restore", fault.repair)
+end)
+
+test("a folder of a file server is not lost with its client, but a local folder of the same identity can be a clone", function()
+  local function find_fault(remote)
+    local other = machine("x", { mounted = { [key] = "old" }, remote = remote })
+    return (select(2, combine { m = manager "x", w = { role = "down", unreachable = true }, x = other }))
+  end
+  same(nil, find_fault { [key] = "old" })
+  has(find_fault {}.message, "does not answer")
 end)
 
 test("a new volume of the same name is lost data, also on a machine that has joined again", function()

@@ -81,7 +81,7 @@ return action(machine.declare {
     notes[#notes + 1] = stopped[1] and "These services stay stopped, as in the backup: " .. table.concat(stopped, ", ") ..
       ". app/start starts them."
     for _, address in ipairs(list_old_addresses(m)) do notes[#notes + 1] = find_old_address(m, record, address) end
-    problem = problem or lacks
+    problem = problem or lacks or record.stack and library "app/comparison".describe_tasks(m)
     m:write(m.work .. "/problem", lib.write_rows(list{ problem and { "problem", problem } })) -- for the postcondition
     return { kept = table.concat(notes, "\n") }
   end,

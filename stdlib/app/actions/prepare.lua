@@ -45,7 +45,7 @@ local function describe_additions(m, record)
 end
 
 -- → { notes, doubt }
-local function prepare_machine(m, had_data)
+local function prepare_machine(m, had_data, duplicates)
   local record = m:read_record()
   for name, volume in pairs(record.volumes) do
     if not m:get("/volumes/" .. name) then
@@ -53,8 +53,10 @@ local function prepare_machine(m, had_data)
              "create the volume " .. name)
     end
   end
-  local difference, lacks = decision.make(m, record.layout)
-  local full = filter(record.layout.places, function(place) return place.is_written and place.has_files end)
+  local layout = copy(record.layout)
+  layout.places = filter(layout.places, function(place) return not contains(duplicates, place.target) end)
+  local difference, lacks = decision.make(m, layout)
+  local full = filter(layout.places, function(place) return place.is_written and place.has_files end)
   local names = map(full, function(place) return place.volume or place.target end)
   local newer = names[1] and not had_data and m.job.node .. " has files in " .. text.few_names(names) ..
     ", which can be newer than the backup. The restore moves them aside. " or ""
@@ -79,8 +81,10 @@ return action(machine.declare {
     for name, network in pairs(record.networks) do
       if not m:get("/networks/" .. name) then notes[#notes + 1] = create_network(m, name, network) end
     end
+    local duplicates = decision.list_duplicates(m)
     local results = values(m:each(function(own)
-      return prepare_machine(own, own == m and with.had_data or contains(with.others_with_data, own.job.node))
+      local had_data = own == m and with.had_data or contains(with.others_with_data, own.job.node)
+      return prepare_machine(own, had_data, duplicates[own.job.node])
     end))
     for _, note in ipairs(concat(concat(table.unpack(map(results, "notes"))), describe_additions(m, record))) do
       notes[#notes + 1] = note

@@ -51,6 +51,46 @@ local function leave_to_old_script(m, layout)
   return nil, ""
 end
 
+-- Arguments: an action, a path, and the name of the mark. The mark lies in the nearest folder that exists.
+local mark_script = [[
+folder=$2
+until [ -d "$folder/" ]; do folder=${folder%/*}; done
+case $1 in
+put) : >"$folder/$3" || true ;;
+find) [ ! -e "$folder/$3" ] || echo found ;;
+remove) rm -f "$folder/$3" ;;
+esac
+]]
+
+local function is_same_folder(one, other, path)
+  local name = ".quorate-mark-" .. one.ctx.run.id
+  one:try(concat("sh", "-c", mark_script, "sh", "put", path, name))
+  local answer = other:ask_script(mark_script, "find", path, name)
+  one:try(concat("sh", "-c", mark_script, "sh", "remove", path, name))
+  return trim(answer) == "found"
+end
+
+-- Several parts can have a folder that the machines share, as with NFS. Two exchanges of it would destroy each other. The part
+-- with a task that writes to it comes first, because only this copy is certainly from the pause.
+-- → node → the paths that another machine restores
+function decision.list_duplicates(m)
+  local owners, duplicates = {}, map(m.all, function() return list{} end)
+  for _, own in pairs(m.all) do
+    for _, place in ipairs(filter(own:read_record().layout.places, function(one) return not one.volume end)) do
+      owners[place.target] = concat(owners[place.target] or list{}, list{ { machine = own, place = place } })
+    end
+  end
+  for path, all in pairs(filter(owners, function(some) return some[2] ~= nil end)) do
+    local ordered = sorted(all, function(one) return (one.place.is_mounted and "0" or "1") .. one.machine.job.node end)
+    for i, later in ipairs(ordered) do
+      if any(take(ordered, i - 1), function(first) return is_same_folder(first.machine, later.machine, path) end) then
+        table.insert(duplicates[later.machine.job.node], path)
+      end
+    end
+  end
+  return duplicates
+end
+
 -- The places of the layout need their `target`. → a sentence about what stays different or nil, and a question or ""
 function decision.make(m, layout)
   m:write(m.work .. "/orders", lib.write_rows(list_orders(layout)))

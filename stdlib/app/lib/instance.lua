@@ -62,6 +62,7 @@ local function judge(s, hold)
   local name, service = find_holder(s, hold), service_of(hold.key)
   local member, facts = s.members[name], s.answers[name]
   if s.head.swarm.is_manager and not (s.head.swarm.writes[service] or {})[hold.key] then return nil end
+  if any(s.names, function(other) return s.answers[other].swarm.remote[hold.key] == hold.identity end) then return nil end
   if not facts then
     if runs_on(s, service, hold.id) then return nil end
     return member and (member.unreachable or member.role == "unknown") and "silent" or "lost"

@@ -19,7 +19,9 @@ function nodes.read(m)
   return to_map(filter(m:get "/nodes", function(node) return (node.Description or {}).Hostname ~= nil end), "ID", describe)
 end
 
+-- No node certainly fits a constraint that quorate cannot evaluate.
 function nodes.list_fitting(all, spec)
+  if not placement.can_evaluate(blocks.read_constraints(spec)) then return list{} end
   return keys(filter(all, function(node, id) return placement.may_fit(blocks.read_constraints(spec), node, id) end))
 end
 

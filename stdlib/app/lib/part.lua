@@ -80,7 +80,7 @@ function part.describe(rows, found, all, stack)
               nodes = to_map(rows.node or list{}, lib.key_of, function(row) return row[2] end), tasks = stack.tasks,
               has_stack = stack.exists, leads_restore = lib.first(rows, "restoring") == "true",
               known_since = lib.first(rows, "since"), holds = read_holds(rows), remembered = lib.column(rows, "data"),
-              last_nodes = stack.last_nodes, mounted = {}, folders = {}, ended = {} }
+              last_nodes = stack.last_nodes, mounted = {}, remote = {}, folders = {}, ended = {} }
   r.writes = map(stack.mounts, function(mounts, service)
     local function key_of(mount) return service .. ":" .. mount.Destination end
     return to_map(filter(mounts, function(mount) return places.is_data(found, service, mount) end), key_of, function(mount)
@@ -94,6 +94,7 @@ function part.describe(rows, found, all, stack)
       local entry = found.mounts[key] or {}
       r.mounted[key] = entry.path and not entry.is_anonymous and entry.identity or r.mounted[key]
       if entry.file then r.folders[identify_folder(entry.file, boot_time or "")] = entry.name end
+      if entry.file and not lib.is_own_disk(entry.file.filesystem) then r.remote[key] = entry.identity end
     end
   end
   return r

@@ -107,6 +107,24 @@ local function describe_constraints(spec, before, has_data)
     ". Correct your stack file before you deploy it, or the service can start without its data.") or nil
 end
 
+-- A new node or service would give such a name another value.
+local function fix_templates(mounts, task)
+  for _, mount in ipairs(filter(mounts or list{}, function(one) return contains(one.Source or "", "{{") end)) do
+    local used = find(task.Mounts, function(other) return other.Destination == lib.join("/", mount.Target) end) or {}
+    mount.Source = used.Name or used.Source or mount.Source
+  end
+end
+
+-- Data that the backup has excluded stays where it is, so its service must stay, too. → some of the `holders`, or nil
+local function list_keepers(m, spec, holders)
+  if spec.Mode.Global or not next(local_data.list_mounts { Spec = spec }) then return nil end
+  local present = (m:read_json(m.former_file).places or {})[spec.Name] or list{}
+  return lib.some(filter(holders, function(own)
+    if present[1] then return contains(present, own.info.Swarm.NodeID) end
+    return stack.find_task(own:read_record().containers, spec.Name) ~= nil
+  end))
+end
+
 -- → sentences
 local function restore_service(m, spec, whole, all_nodes, renamed)
   local homes, before, notes = list_homes(m, spec.Name, spec), get_constraints(spec), list{}
@@ -116,17 +134,19 @@ local function restore_service(m, spec, whole, all_nodes, renamed)
   local container = spec.TaskTemplate.ContainerSpec
   if task and has_one_task(spec, whole.containers) then
     container.Mounts = lib.name_volumes(container.Mounts, task) -- a new task would get new anonymous volumes
+    fix_templates(container.Mounts, task)
   elseif task and lib.name_volumes(nil, task)[1] then
     notes[1] = spec.Name .. " gets new anonymous volumes, as after each update. The restored ones are unused."
   end
   translate(spec, renamed)
-  local allowed = lib.some(homes) or holders
+  local keepers = lib.some(homes) or holders and list_keepers(m, spec, holders)
+  local allowed = keepers or holders
   local hosts = map(nodes.list_fitting(all_nodes, spec), function(id) return all_nodes[id].host end)
   local has_namesake = allowed and not allowed[2] and hosts[2] and #unique(concat(hosts, allowed[1].info.Name)) == 1 and
     table.concat(before, ",") == table.concat(get_constraints(spec), ",")
   if allowed then confine(spec, all_nodes, task and list_ids(homes) or {}, list_ids(allowed)) end
   notes[#notes + 1] = has_namesake and spec.Name .. " is bound to the ID of its node, because the swarm has an old record " ..
-    "of the same name. Run swarm/clean-nodes before you deploy the stack again." or describe_constraints(spec, before, homes[1])
+    "of the same name. Run swarm/clean-nodes before you deploy the stack again." or describe_constraints(spec, before, keepers)
   notes[#notes + 1] = outside and not allowed and spec.Name .. " ran on " .. outside .. ", which is no member. So it " ..
     "uses the image " .. container.Image .. ", and quorate has not tested it there." or nil
   return concat(notes, list{ create(m, spec, task ~= nil or outside) })
@@ -146,7 +166,8 @@ function services.create(m, whole)
       notes = concat(notes, restore_service(m, spec, whole, all_nodes, renamed))
     end
   end
-  return concat(notes, "The services are bound to the images of the backup, until you deploy the stack again.")
+  return concat(notes, "The services that run only on members are bound to the images of the backup, until you deploy the " ..
+    "stack again.")
 end
 
 local function list_tasks(m, name)

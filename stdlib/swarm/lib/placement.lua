@@ -82,6 +82,16 @@ function lib.read_facts(info)
   return next(r) and r
 end
 
+local known_keys = { "^node%.id$", "^node%.hostname$", "^node%.role$", "^node%.labels%.", "^node%.platform%.",
+                     "^engine%.labels%." }
+
+-- Whether lib.may_fit knows the key of each constraint. Swarm also has node.ip (manager/constraint/constraint.go in swarmkit).
+function lib.can_evaluate(service)
+  return all(parse(service), function(c)
+    return any(known_keys, function(pattern) return string.find(string.lower(c.key), pattern) ~= nil end)
+  end)
+end
+
 -- Whether the record `n` violates no constraint, as far as it shows. A node that has not joined yet has no `id`.
 function lib.may_fit(service, n, id)
   return not any(parse(service), function(c)

@@ -191,6 +191,61 @@ load stack
 	same 2 count on node2 "docker ps -qf name=twin | xargs docker inspect -f '{{range .Mounts}}{{.Name}}{{end}}' | sort -u"
 }
 
+@test "each restored task gets its own data: excluded, shared, with a template or with node.ip" {
+	form_swarm node2 node3
+	shared=$QUORATE_LAB/shared/db
+	on node1 "rm -rf $shared; mkdir -p $shared"
+	docker_on node1 node update --availability pause node3 >/dev/null
+	deploy shop <<-END
+		version: "3.8"
+		volumes: { media: {}, own: { name: "own-{{.Service.ID}}" }, near: {} }
+		x-worker: &worker { endpoint_mode: dnsrr, placement: { constraints: [node.role == worker] } }
+		services:
+		  media: { image: lab/sleep, volumes: ["media:/data"], deploy: *worker }
+		  own: { image: lab/sleep, volumes: ["own:/data"], deploy: *worker }
+		  db: { image: lab/sleep, volumes: ["$shared:/data"], deploy: *worker }
+		  near:
+		    image: lab/sleep
+		    volumes: ["near:/data"]
+		    deploy: { endpoint_mode: dnsrr, placement: { constraints: [node.ip == $(address_of node2)] } }
+	END
+	inside() { on "$1" "docker exec \$(docker ps -qf name=shop_$2) sh -c '$3'"; }
+	for service in media own db near; do until_ 60 inside node2 "$service" 'echo saved >/data/file'; done
+	use_site 'node1, node2, node3' 'exclude: [media]'
+	back_up
+	docker_on node1 node update --availability active node3 >/dev/null
+	docker_on node1 service update -d --no-resolve-image --constraint-add node.hostname==node3 shop_db >/dev/null
+	until_ 60 inside node3 db true
+	back_up
+	inside node3 db 'echo later >/data/file'
+	ends 0 'run app/restore --yes --discard node1,node2,node3'
+	for service in media own near; do same saved inside node2 "$service" 'cat /data/file'; done
+	same saved inside node3 db 'cat /data/file'
+	same later on node1 "cat $shared.quorate-before-*/file"
+	[[ $(read_constraints shop_media) = *node.id==* && $(read_constraints shop_near) != *node.ip* ]]
+}
+
+@test "a restore names each task with another volume or image than in the backup" {
+	form_swarm node2 node3
+	for node in node1 node2 node3; do docker_on "$node" tag lab/sleep api; done
+	deploy shop <<-'END'
+		version: "3.8"
+		volumes: { own: { name: "own-{{.Service.ID}}" } }
+		services:
+		  api: { image: api, deploy: { mode: global, endpoint_mode: dnsrr } }
+		  own:
+		    image: lab/sleep
+		    volumes: ["own:/data"]
+		    deploy: { mode: global, endpoint_mode: dnsrr, placement: { constraints: [node.hostname != node3] } }
+	END
+	until_ 60 same '3/3 2/2' eval "docker_on node1 service ls --format '{{.Replicas}}' | xargs"
+	use_site 'node1, node2' ''
+	back_up
+	on node2 'docker commit -c "ENV RELEASE=bad" $(docker create api) api'
+	ends 11 'run app/restore --yes --discard node1,node2' 'api on node2 runs another image' 'own on node1 uses the volume own-'
+	[[ $(said "$screen") != *'api on node1 runs'* ]]
+}
+
 @test "new site finds the members of a stack" {
 	start_plain_stack
 	use_lab_ssh
