@@ -68,6 +68,10 @@ state:
 
 vars:
   containers: ${{ swarm.running_containers(state.swarm) }}
+  # swarm/restore names the missing data itself, after its remaining steps.
+  is_part_of_restore: >-
+    ${{ count(inputs.running_tasks) == 0
+    and any(swarm.address_changes(state.swarm, inputs.addresses).nodes, "is_after_restore") }}
 
 preconditions:
   - id: one-swarm
@@ -327,7 +331,7 @@ steps:
 
 postconditions:
   - id: data-in-place
-    check: swarm.describe_waiting_data(state.swarm) == ""
+    check: vars.is_part_of_restore or swarm.describe_waiting_data(state.swarm) == ""
     message: ${{ swarm.describe_waiting_data(state.swarm) }}
   - id: managers-agree
     check: swarm.managers_agree(state.swarm)

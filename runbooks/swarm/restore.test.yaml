@@ -30,6 +30,10 @@ cases:
         swarm.engines.node1.error: "listen tcp 10.0.0.9:2377: bind: cannot assign requested address"
     expect: { exit: 1, message: address, never: [unlock] }
 
+  - name: if the missing volumes cannot be blocked, the restored engine never starts
+    fail: { block: failed }
+    expect: { exit: 1, never: [stop, start] }
+
   - name: the backup is restored, and a new cluster is forced from it
     expect:
       verdict: safe

@@ -319,10 +319,12 @@ static int agree(struct app *c, struct prepared *p) {
 
 /* ---- the run ---- */
 
-/* The clients of a majority find its leader themselves. */
+/* The clients of a majority find its leader themselves. An instance on several machines can serve them on any of these. */
 static void note_promotion(struct repair *r, const char *layer, const struct val *cluster) {
     const char *promoted = val_get_str(cluster, "promoted", NULL);
-    if (promoted && !strcmp(val_get_str(cluster, "kind", ""), "primary") && val_len(val_get(cluster, "members")) > 1)
+    const bool has_choice = !strcmp(val_get_str(cluster, "kind", ""), "primary") && val_len(val_get(cluster, "members")) > 1;
+    const bool is_spread = val_get_bool(cluster, "is_solo", false) && val_len(val_get(cluster, "following"));
+    if (promoted && has_choice && !is_spread)
         val_map_set_text(r->arena, r->promoted, arena_strdup(r->arena, layer), arena_strdup(r->arena, promoted));
 }
 

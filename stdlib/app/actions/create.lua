@@ -78,6 +78,7 @@ return action(machine.declare {
     local has_way_back = any(former.containers, lib.is_up) and not has_failed_test(m)
     if problem and (has_way_back or not any(m:list_all(), lib.is_up)) then ctx.fail(problem) end
     if not problem then ctx.progress(startup.describe(awaited, with.job.checks)) end
+    if record.stack then notes = concat(notes, library "app/nodes".strip_former_labels(m)) end
     notes[#notes + 1] = stopped[1] and "These services stay stopped, as in the backup: " .. table.concat(stopped, ", ") ..
       ". app/start starts them."
     for _, address in ipairs(list_old_addresses(m)) do notes[#notes + 1] = find_old_address(m, record, address) end

@@ -109,4 +109,21 @@ function nodes.restore_labels(m)
   return notes
 end
 
+-- If a replaced machine returns, its labels would lead the next deployment to its old data. → sentences
+function nodes.strip_former_labels(m)
+  local notes = list{}
+  for _, own in pairs(m.all) do
+    local former, id = nodes.find_former(own), own.info.Swarm.NodeID
+    local old = former and former.id ~= id and m:get("/nodes/" .. former.id)
+    local labels = old and old.Status.State ~= "ready" and m:get("/nodes/" .. id).Spec.Labels or {}
+    local moved = keys(filter(labels, function(value, key) return (old.Spec.Labels or {})[key] == value end))
+    if moved[1] then
+      m:docker("node", "update", map(moved, function(key) return "--label-rm=" .. key end), former.id)
+      notes[#notes + 1] = "The labels " .. text.names(moved) .. " have moved from the lost " .. former.host .. " to " ..
+        own.job.node .. "."
+    end
+  end
+  return notes
+end
+
 return nodes

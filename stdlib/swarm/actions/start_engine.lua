@@ -22,7 +22,9 @@ return action {
                managers = { type = "integer",
                             description = "with `restored`: the number of managers in the backup, if it is known" },
                restored = { type = "boolean", default = false, description = "the swarm folder comes from a backup, so the swarm has no leader yet" } },
+  outputs  = { node_id = { type = "string", description = "with `restored`: the node ID of the backup, unless it is locked" } },
   changes  = { "swarm" },
+  targets  = { "node_id" }, -- the plan has only a placeholder for it, if no machine knows the manager of the backup
   on_unknown = "check",
   membership = "swarm",
   settle   = "2m",
@@ -30,6 +32,7 @@ return action {
   effect = function(state, with)
     if not with.restored then stopped_manager.add_from_files(state.swarm, with.node) end
     if not control.started(state, with) then return false end
+    return with.restored and { node_id = state.swarm.engines[with.node].node_id } or nil
   end,
 
   outcomes = {
@@ -45,7 +48,7 @@ return action {
 
   done = function(state, with)
     local e = state.swarm.engines[with.node]
-    return e and e.answers and {} or "pending"
+    return e and e.answers and { node_id = with.restored and e.node_id or nil } or "pending"
   end,
 
   programs = function(_, with) return control.programs(with.node, with.command) end,
@@ -75,6 +78,6 @@ return action {
     -- A restored manager has no quorum, so an unlock by hand would hang, and block the forced cluster.
     if e.local_state == "locked" and with.unlock ~= false and not with.restored then control.unlock(ctx, node) end
     if may_retry then registration.repeat_if_lost(ctx, node, with.retry_stop_command, with.command) end
-    return {}
+    return { node_id = with.restored and e.node_id or nil }
   end,
 }

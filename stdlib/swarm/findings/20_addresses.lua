@@ -49,6 +49,7 @@ findings.wrong_address = finding {
     "swarm/change-address.",
   severity = "fault",
   is_cause = true,
+  is_outage = true, -- the overlay networks are split, and a machine that joins gets the wrong address
   needs = { "swarm" },
   when = function(state)
     local s, names, places = state.swarm, list{}, list{}

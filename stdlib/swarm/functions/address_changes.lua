@@ -71,14 +71,14 @@ local function find_spare(s, target)
   return nil
 end
 
--- The substitute for an only manager that has started at its new address, or nil.
+-- The substitute for an only manager that has started at its new address, or nil. The plan of a restore does not know the
+-- records of the workers, so an old record of an empty machine stays.
 local function find_substitute_for_relocated(s, manager, workers)
   local name = forwarding.find_helper(s, manager.name, manager.old)
   if not name then return nil end
   local e = s.engines[name]
-  local _, ghost = find(s.nodes, function(n) return n.name == name and n.ghost end)
   local its = workers[name] or address.host(e.address)
-  return lib.node_item(s, name, e.node_id or ghost or "", { old = its, address = its, is_empty = not e.node_id or nil })
+  return lib.node_item(s, name, e.node_id or "", { old = its, address = its, is_empty = not e.node_id or nil })
 end
 
 -- `ip -o address show to ADDRESS` prints the interface that has this address (ip-address(8)).

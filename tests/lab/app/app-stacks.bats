@@ -28,6 +28,8 @@ load stack
 	doubts node2
 	ends 5 'repair --approve app/restore --attest node2 --discard node2' node1
 	ends 0 'repair --approve app/restore --attest node2 --discard node1,node2' 'goes to node3' 'node.hostname==node3'
+	[[ $(said "$screen") != *'must now use'* ]]
+	same 'map[]' docker_on node1 node inspect -f '{{.Spec.Labels}}' node2
 	is_whole node1 "$acknowledged"
 	on node1 "test -e $folder/uploads.quorate-before-*/$newest"
 	order node1 1
@@ -150,6 +152,25 @@ load stack
 	same '3 3 3' ask_shop node1 audit
 	same '' on node1 ls /var/tmp/flags
 	back_up
+}
+
+@test "after the loss of all machines, the manager gets a new address, and its worker keeps its name" {
+	serve_repository "$BATS_FILE_TMPDIR/server.pid"
+	start_plain_stack
+	add_engines
+	order node1 3
+	back_up
+	ends 0 "run swarm/backup --yes --input file=$QUORATE_LAB/backups/swarm.tar.gz --input outage=true
+		--accept-risk swarm.held_quorum"
+	lose node1
+	renew node2
+	sed -i '/^  node1:/d; s/^  node3:/  node1:/' "$QUORATE_LAB/site.yaml"
+	repair='repair --yes --approve swarm/restore --approve app/restore --approve swarm/clean-nodes'
+	ends 5 "$repair --attest $(address_of node1):untried" former
+	[[ $(said "$screen") != *'differs from the plan'* ]]
+	ends 0 'resume last --done former --yes'
+	ends 0 "$repair"
+	same '3 3 3' ask_shop node3 audit
 }
 
 @test "a prune deletes the parts with their head, and a backup without a part is named" {
