@@ -70,7 +70,7 @@ vars:
   containers: ${{ swarm.running_containers(state.swarm) }}
   # swarm/restore names the missing data itself, after its remaining steps.
   is_part_of_restore: >-
-    ${{ count(inputs.running_tasks) == 0
+    ${{ inputs.running_tasks ~= nil and count(inputs.running_tasks) == 0
     and any(swarm.address_changes(state.swarm, inputs.addresses).nodes, "is_after_restore") }}
 
 preconditions:
