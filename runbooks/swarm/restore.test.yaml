@@ -577,6 +577,11 @@ cases:
     fail: { volumes: failed }
     expect: { exit: 1, order: [recover.agreed, volumes] }
 
+  - name: it also follows a recovery that misses its goal
+    inputs: { file: /backups/swarm.tgz, managers: 3 }
+    fail: { recover.machines: timeout }
+    expect: { exit: 11, order: [recover.agreed, volumes] }
+
   - name: a worker of a third swarm is remaining work
     happen:
       recover.agreed:

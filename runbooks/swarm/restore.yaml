@@ -324,7 +324,10 @@ steps:
     with: { before: "${{ vars.containers }}" }
     on_failure: continue
 
+# A used runbook can end with an unmet postcondition, after which no further step runs.
+always:
   - id: volumes
+    if: steps.start.ok
     uses: swarm.name_new_volumes
     with: { node: "${{ inputs.node }}", root: "${{ steps.stop.outputs.root }}" }
 

@@ -66,7 +66,10 @@ services.tasks_may_start = func {
   call = function(s)
     local lacking = library "swarm/waiting_data".without_held(s, health.survey(s).lacking)
     return any(lacking, function(name)
-      local is_blocked = any(health.problems(s.services[name]), function(p) return p.kind == "blocked" end)
+      local has_one_home = #(s.services[name].homes or {}) == 1 -- otherwise the next task can find its path on another node
+      local is_blocked = any(health.problems(s.services[name]), function(p)
+        return p.kind == "blocked" or p.kind == "mount" and has_one_home
+      end)
       return not (is_blocked or placement.lacks_node(s, s.services[name]))
     end)
   end,
