@@ -59,7 +59,7 @@ test("a folder of a file server is not lost with its client, but a local folder 
     local other = machine("x", { mounted = { [key] = "old" }, remote = remote })
     return (select(2, combine { m = manager "x", w = { role = "down", unreachable = true }, x = other }))
   end
-  same(nil, find_fault { [key] = "old" })
+  same(nil, find_fault { [key] = { identity = "old", path = "/nfs/db" } })
   has(find_fault {}.message, "does not answer")
 end)
 
@@ -72,6 +72,23 @@ end)
 
 test("a member with a new name still has its data", function()
   same(nil, (select(2, combine { m = manager "w", renamed = holder("w", "old") })))
+end)
+
+test("a task that keeps running behind a partition does not hide its empty successor", function()
+  local _, fault = combine { m = manager "x", w = holder("w", "old"), x = holder("x", "new") }
+  has(fault.message, "db has moved to x")
+  local both = manager "x"
+  table.insert(both.value.swarm.tasks, { service = "db", node = "id-w" })
+  same(nil, (select(2, combine { m = both, w = holder("w", "old"), x = holder("x", "new") })))
+end)
+
+test("a folder of a file server within that of another member is shared, and its neighbour is not", function()
+  local function find_doubt(path)
+    return combine { m = manager("w", list{}), w = machine("w", { remote = { a = { path = "/nfs/app" } } }),
+                     x = machine("x", { remote = { b = { path = path } } }) }.doubt
+  end
+  has(find_doubt "/nfs/app/uploads", "x and w write to the same folder /nfs/app/uploads")
+  same(nil, find_doubt "/nfs/app2")
 end)
 
 test("a service that has left its data gets no restore", function()

@@ -90,6 +90,8 @@ return action(machine.declare {
       notes[#notes + 1] = note
       ctx.log(note)
     end
-    return { kept = table.concat(notes, "\n"), doubt = table.concat(map(results, "doubt")) .. replace_lost_networks(m, record) }
+    local losses = record.stack and library "app/services".describe_losses(m, record) or ""
+    return { kept = table.concat(notes, "\n"),
+             doubt = table.concat(map(results, "doubt")) .. replace_lost_networks(m, record) .. losses }
   end,
 })

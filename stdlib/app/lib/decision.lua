@@ -70,23 +70,24 @@ local function is_same_folder(one, other, path)
   return trim(answer) == "found"
 end
 
--- Several parts can have a folder that the machines share, as with NFS. Two exchanges of it would destroy each other. The part
--- with a task that writes to it comes first, because only this copy is certainly from the pause.
+-- Several parts can have a folder that the machines share, as with NFS. Two exchanges of it would destroy each other. An outer
+-- folder comes first. Then comes the part with a task that mounts it, because only this copy is certainly from the pause.
 -- → node → the paths that another machine restores
 function decision.list_duplicates(m)
-  local owners, duplicates = {}, map(m.all, function() return list{} end)
+  local all, duplicates = list{}, map(m.all, function() return list{} end)
   for _, own in pairs(m.all) do
     for _, place in ipairs(filter(own:read_record().layout.places, function(one) return not one.volume end)) do
-      owners[place.target] = concat(owners[place.target] or list{}, list{ { machine = own, place = place } })
+      all[#all + 1] = { machine = own, path = place.target, replaces = place.replace,
+                        rank = place.target .. (place.is_mounted and "\1" or "\2") .. own.job.node }
     end
   end
-  for path, all in pairs(filter(owners, function(some) return some[2] ~= nil end)) do
-    local ordered = sorted(all, function(one) return (one.place.is_mounted and "0" or "1") .. one.machine.job.node end)
-    for i, later in ipairs(ordered) do
-      if any(take(ordered, i - 1), function(first) return is_same_folder(first.machine, later.machine, path) end) then
-        table.insert(duplicates[later.machine.job.node], path)
-      end
-    end
+  local kept = list{}
+  for _, later in ipairs(sorted(all, "rank")) do
+    local is_covered = any(kept, function(first)
+      local has_it = first.machine ~= later.machine and lib.is_within(later.path, first.path)
+      return has_it and (first.replaces or not later.replaces) and is_same_folder(first.machine, later.machine, later.path)
+    end)
+    if is_covered then table.insert(duplicates[later.machine.job.node], later.path) else kept[#kept + 1] = later end
   end
   return duplicates
 end

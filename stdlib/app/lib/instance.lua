@@ -57,19 +57,23 @@ local function find_new_place(s, hold)
   end)
 end
 
+local function has_remote(s, name, hold) return (s.answers[name].swarm.remote[hold.key] or {}).identity == hold.identity end
+
 -- → "lost", "silent", "moved" or nil. A member that remembers the data judges it itself.
 local function judge(s, hold)
   local name, service = find_holder(s, hold), service_of(hold.key)
   local member, facts = s.members[name], s.answers[name]
   if s.head.swarm.is_manager and not (s.head.swarm.writes[service] or {})[hold.key] then return nil end
-  if any(s.names, function(other) return s.answers[other].swarm.remote[hold.key] == hold.identity end) then return nil end
+  if any(s.names, function(other) return has_remote(s, other, hold) end) then return nil end
   if not facts then
     if runs_on(s, service, hold.id) then return nil end
     return member and (member.unreachable or member.role == "unknown") and "silent" or "lost"
   end
   local own = facts.swarm
   if not contains(own.remembered, hold.key) and own.mounted[hold.key] ~= hold.identity then return "lost" end
-  return not own.mounted[hold.key] and find_new_place(s, hold) and "moved" or nil
+  -- Behind a partition, the old container keeps running, although the swarm has replaced its task.
+  local is_in_use = own.mounted[hold.key] and (not s.head.swarm.is_manager or runs_on(s, service, own.id))
+  return not is_in_use and find_new_place(s, hold) and "moved" or nil
 end
 
 local function describe_holds(s, holds)
@@ -134,13 +138,25 @@ local function describe_outside_data(s)
   end)
 end
 
+-- → a folder of `one` that `other` writes to as well, or nil. Both are `swarm` in an answer.
+local function find_shared_folder(one, other)
+  local same = find(one.folders, function(_, identity) return other.folders[identity] ~= nil end)
+  local inner = find(one.remote, function(own)
+    return any(other.remote, function(outer) return own.path ~= outer.path and lib.is_within(own.path, outer.path) end)
+  end)
+  return same or inner and inner.path
+end
+
 local function describe_shared_data(s)
-  local users, sentences = {}, list{}
+  local sentences, is_named = list{}, {}
   for _, name in ipairs(s.names) do
-    for identity, path in pairs(s.answers[name].swarm.folders) do
-      sentences[#sentences + 1] = users[identity] and users[identity] .. " and " .. name .. " write to the same folder " ..
-        path .. ", which quorate cannot restore. Back it up on its server, and add it to `exclude`." or nil
-      users[identity] = users[identity] or name
+    for _, other in ipairs(filter(s.names, function(other) return other ~= name end)) do
+      local path = find_shared_folder(s.answers[name].swarm, s.answers[other].swarm)
+      if path and not is_named[path] then
+        sentences[#sentences + 1] = name .. " and " .. other .. " write to the same folder " .. path .. ", which quorate " ..
+          "cannot copy at one instant. Back it up on its server, and add it to `exclude`."
+        is_named[path] = true
+      end
     end
   end
   return sentences

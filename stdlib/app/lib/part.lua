@@ -94,7 +94,9 @@ function part.describe(rows, found, all, stack)
       local entry = found.mounts[key] or {}
       r.mounted[key] = entry.path and not entry.is_anonymous and entry.identity or r.mounted[key]
       if entry.file then r.folders[identify_folder(entry.file, boot_time or "")] = entry.name end
-      if entry.file and not lib.is_own_disk(entry.file.filesystem) then r.remote[key] = entry.identity end
+      if entry.file and not lib.is_own_disk(entry.file.filesystem) then
+        r.remote[key] = { identity = entry.identity, path = entry.file.path }
+      end
     end
   end
   return r

@@ -115,14 +115,14 @@ local function fix_templates(mounts, task)
   end
 end
 
--- Data that the backup has excluded stays where it is, so its service must stay, too. → some of the `holders`, or nil
+-- Data that the backup lacks stays where it is, so its service must stay, too. `holders`: see choose_image. → IDs, or nil
 local function list_keepers(m, spec, holders)
   if spec.Mode.Global or not next(local_data.list_mounts { Spec = spec }) then return nil end
   local present = (m:read_json(m.former_file).places or {})[spec.Name] or list{}
-  return lib.some(filter(holders, function(own)
-    if present[1] then return contains(present, own.info.Swarm.NodeID) end
+  local saved = list_ids(filter(values(m.all), function(own)
     return stack.find_task(own:read_record().containers, spec.Name) ~= nil
   end))
+  return lib.some(filter(lib.some(present) or saved, function(id) return not holders or contains(list_ids(holders), id) end))
 end
 
 -- → sentences
@@ -139,15 +139,15 @@ local function restore_service(m, spec, whole, all_nodes, renamed)
     notes[1] = spec.Name .. " gets new anonymous volumes, as after each update. The restored ones are unused."
   end
   translate(spec, renamed)
-  local keepers = lib.some(homes) or holders and list_keepers(m, spec, holders)
-  local allowed = keepers or holders
+  local keepers = lib.some(list_ids(homes)) or list_keepers(m, spec, holders)
+  local allowed = keepers or holders and list_ids(holders)
   local hosts = map(nodes.list_fitting(all_nodes, spec), function(id) return all_nodes[id].host end)
-  local has_namesake = allowed and not allowed[2] and hosts[2] and #unique(concat(hosts, allowed[1].info.Name)) == 1 and
+  local has_namesake = allowed and not allowed[2] and hosts[2] and #unique(concat(hosts, all_nodes[allowed[1]].host)) == 1 and
     table.concat(before, ",") == table.concat(get_constraints(spec), ",")
-  if allowed then confine(spec, all_nodes, task and list_ids(homes) or {}, list_ids(allowed)) end
+  if allowed then confine(spec, all_nodes, task and list_ids(homes) or {}, allowed) end
   notes[#notes + 1] = has_namesake and spec.Name .. " is bound to the ID of its node, because the swarm has an old record " ..
     "of the same name. Run swarm/clean-nodes before you deploy the stack again." or describe_constraints(spec, before, keepers)
-  notes[#notes + 1] = outside and not allowed and spec.Name .. " ran on " .. outside .. ", which is no member. So it " ..
+  notes[#notes + 1] = outside and not (homes[1] or holders) and spec.Name .. " ran on " .. outside .. ", which is no member. So it " ..
     "uses the image " .. container.Image .. ", and quorate has not tested it there." or nil
   return concat(notes, list{ create(m, spec, task ~= nil or outside) })
 end
@@ -182,6 +182,34 @@ function services.read_places(m, present)
       return task.Status.State == "running" and task.DesiredState == "running" and is_ready[task.NodeID]
     end), "NodeID"))
   end)
+end
+
+-- Only an image shows the volumes that it declares.
+local function may_have_anonymous_volume(m, container)
+  local mounts = container.Mounts or list{}
+  if any(mounts, function(mount) return mount.Type == "volume" and (mount.Source or "") == "" end) then return true end
+  local image = values(m:each(function(own) return own:get("/images/" .. container.Image .. "/json") end))[1]
+  return not image or any((image.Config or {}).Volumes or {}, function(_, path)
+    return not any(mounts, function(mount) return lib.join("/", mount.Target) == lib.join("/", path) end)
+  end)
+end
+
+-- What the removal of the present services can lose for ever. quorate has no shell outside the members. → a question, or ""
+function services.describe_losses(m, whole)
+  local present, ids, all_nodes = stack.list_services(m), list_ids(values(m.all)), nodes.read(m)
+  local places, blocked, sentences = services.read_places(m, present), stack.plan(whole, stack.list_present(m)).blocked, list{}
+  for _, spec in ipairs(map(present, "Spec")) do
+    local outside = filter(places[spec.Name], function(id) return not contains(ids, id) end)
+    if contains(blocked, spec.Name) then
+      sentences[#sentences + 1] = "The restore removes " .. spec.Name .. ", and cannot create it again, because the backup " ..
+        "lacks its secret. You must then deploy it. "
+    elseif outside[1] and may_have_anonymous_volume(m, spec.TaskTemplate.ContainerSpec) then
+      local hosts = text.few_names(map(outside, function(id) return all_nodes[id].host end))
+      sentences[#sentences + 1] = "If " .. spec.Name .. " has anonymous volumes on " .. hosts .. ", the restore DELETES them. " ..
+        "To keep them, first add " .. hosts .. " to `members`. "
+    end
+  end
+  return table.concat(sentences)
 end
 
 -- Why the newest task of this service has not started, or nil.

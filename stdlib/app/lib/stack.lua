@@ -93,7 +93,7 @@ function stack.list_lacks(m, found, records, head)
         end)
       end)
       lacking[#lacking + 1] = "the image of " .. name .. (unsaved[1] and " and its data in " .. text.names(unsaved) or "") ..
-        (host and " (it runs outside the members)" or " (it has no task)")
+        (host and ", and any anonymous volume (it runs outside the members)" or " (it has no task)")
     end
   end
   for name in pairs(found.portable.secrets) do

@@ -267,6 +267,48 @@ load stack
 	[[ $(said "$screen") != *'api on node1 runs'* ]]
 }
 
+@test "a restore asks before it loses something outside the members, and keeps nested shared folders" {
+	form_swarm node2 node3
+	shared=$QUORATE_LAB/shared/app
+	on node1 "rm -rf $shared; mkdir -p $shared/uploads; echo saved >$shared/uploads/file; echo a | docker secret create old -"
+	on node3 'docker commit -c "VOLUME /data" $(docker create lab/sleep) queue'
+	docker_on node1 node update --label-add media=true node3 >/dev/null
+	deploy shop <<-END
+		version: "3.8"
+		volumes: { media: {} }
+		secrets: { old: { external: true } }
+		x-third: &third { endpoint_mode: dnsrr, placement: { constraints: [node.hostname == node3] } }
+		services:
+		  web:
+		    image: lab/sleep
+		    volumes: ["$shared:/app"]
+		    deploy: { endpoint_mode: dnsrr, placement: { constraints: [node.hostname == node1] } }
+		  files:
+		    image: lab/sleep
+		    volumes: ["$shared/uploads:/uploads"]
+		    deploy: { endpoint_mode: dnsrr, placement: { constraints: [node.hostname == node2] } }
+		  media:
+		    image: lab/sleep
+		    volumes: ["media:/data"]
+		    deploy: { endpoint_mode: dnsrr, placement: { constraints: [node.labels.media == true] } }
+		  queue: { image: queue, deploy: *third }
+		  api: { image: lab/sleep, secrets: [old], deploy: *third }
+	END
+	list_replicas() { docker_on node1 service ls --format '{{.Replicas}}' | sort -u; }
+	until_ 60 same 1/1 list_replicas
+	docker_on node1 node update --label-add media=true node2 >/dev/null
+	use_site 'node1, node2' 'exclude: [media]'
+	back_up 'anonymous volume'
+	on node1 "echo later >$shared/uploads/file"
+	on node1 'docker service update -d --no-resolve-image --secret-rm old shop_api; docker secret rm old'
+	ends 5 'run app/restore --yes --discard node1,node2' 'If shop_queue has anonymous volumes on node3' 'removes shop_api'
+	[[ $(said "$screen") != *'If shop_media'* ]]
+	ends 0 'resume last --done restore.doubt --yes'
+	same saved on node2 "cat $shared/uploads/file"
+	until_ 60 same node3 docker_on node1 service ps -f desired-state=running --format '{{.Node}}' shop_media
+	[[ $(read_constraints shop_media) = *node.id==* ]]
+}
+
 @test "new site finds the members of a stack" {
 	start_plain_stack
 	use_lab_ssh
