@@ -412,7 +412,7 @@ bench: $(BIN) $(BENCH)
 	@tests/bench/run $(BIN) $(BENCH)
 	@$(if $(filter-out ssh,$(T)),:,$(MAKE) bench-ssh)
 
-.PHONY: bench-ssh bench-live bench-switchover bench-restore bench-recovery bench-app bench-apps bench-journal
+.PHONY: bench-ssh bench-live bench-switchover bench-restore bench-dumps bench-recovery bench-app bench-apps bench-journal
 bench-journal: $(BIN) deps-test
 	@.ci/install 'To measure memory' time
 	@tests/bench/journal $(BIN)
@@ -427,6 +427,9 @@ bench-app: $(BIN) deps-lab
 bench-restore: $(BIN)
 	@.ci/install --no-services 'To compare with pgBackRest' postgresql pgbackrest time
 	@tests/bench/restore $(BIN)
+
+bench-dumps: $(BIN) deps-lab
+	@tests/bench/dumps $(BIN)
 
 bench-switchover: $(BIN)
 	@.ci/install --no-services 'To compare with repmgr' postgresql repmgr linux-perf
@@ -560,6 +563,7 @@ define HELP
   make bench-switchover a switchover of PostgreSQL beside repmgr, on three lab hosts. It needs root
   make bench-recovery  recoveries of each system beside the bare commands of its manual; T=etcd selects one. It needs root
   make bench-restore   a restore of PostgreSQL beside pgBackRest's own commands, on a lab host. It needs root
+  make bench-dumps     a test of a dump beside initdb, pg_restore and ANALYZE, on a lab host. It needs root
   make bench-app       a backup and a restore of an application beside restic's own commands. It needs root
   make bench-apps      app/list with 1,000 snapshots, and diagnose with 30 projects. It needs root
   make bench-journal   the memory and the time of commands with 10, 1,000 and 10,000 runs in the journal

@@ -222,7 +222,7 @@ static const struct val *nodes_with_shells(struct app *c) {
     return out;
 }
 
-static const struct val *describe_clusters(struct app *c) {
+static const struct val *describe_site(struct app *c) {
     struct val *all = val_map_new(c->arena);
     for (const struct site_cluster *s = c->site->clusters; s && s < c->site->clusters + c->site->nclusters; s++) {
         struct val *one = val_map_new(c->arena), *with = val_map_new(c->arena);
@@ -234,7 +234,8 @@ static const struct val *describe_clusters(struct app *c) {
         val_map_set(c->arena, one, "with", with);
         val_map_set(c->arena, all, s->name, one);
     }
-    return all;
+    const struct val *site = val_map_with(c->arena, c->site_val, "clusters", all);
+    return c->site->backups ? val_map_with(c->arena, site, "backups", c->site->backups) : site;
 }
 
 static const char *runtime_dir(struct app *c) {
@@ -334,7 +335,7 @@ bool app_world(struct app *c, bool may_change) {
         continue_watches(c);
     c->task_world = (struct task_world){.loop = c->loop, .http = c->http, .shells = c->task_world.shells, .engines = c->engines, .sandbox = c->sandbox,
                                         .nodes = val_get(c->site_val, "nodes"), .run = c->run_val, .lib = c->lib,
-                                        .site = val_map_with(c->arena, c->site_val, "clusters", describe_clusters(c)),
+                                        .site = describe_site(c),
                                         .arena = c->arena, .contacted = map_new(c->arena),
                                         .hooks = c->site->hooks, .site_dir = c->site->dir};
     credentials_add_tls(c);

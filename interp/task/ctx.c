@@ -105,7 +105,8 @@ static const struct host {
     {{"ctx.nodes", "", "{name = {name, address, labels, shell}}: the nodes of the site", TASK_READ}, NULL},
     {{"ctx.site", "",
       "the site, with the same fields as in expressions. The settings of a family also have its secrets and TLS settings: "
-      "quorate doc family. `clusters` has `system` and `with` of each cluster, without secrets", TASK_READ}, NULL},
+      "quorate doc family. `clusters` has `system` and `with` of each cluster, without secrets. `backups` is the key of the "
+      "site file", TASK_READ}, NULL},
     {{"ctx.run", "",
       "the run, with the same fields as in expressions. In actions, it also has step, attempt, accepted (the rules of "
       "--accept-risk), secret (the step's key), timeout in seconds if the step has one, and since. since is the time "

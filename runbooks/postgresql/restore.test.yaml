@@ -349,3 +349,26 @@ cases:
           "folder": "/side", "data": "/side/data", "socket": "/tmp/side",
           "subscriptions": ["feed"], "has_archive": true}
     expect: { exit: 11, message: archive_mode = on, with: { finish: "DISABLES_SUBSCRIPTIONS: true" } }
+
+  - name: dumps need no target, and replace production only after the side copy has shown the loss
+    inputs: { before: "" }
+    mock: &dumps
+      state.pg_restore_backups:
+        stdout: "now\t1700003600\ntool\tdumps\ndump_folder\t/d\nroom\t900000\n\
+          dump\tshop.sql\t1700000000\t+0000\t5000\tplain\t\t\t\n"
+      report:
+        stdout: >-
+          {"position": 80000000, "check": "true", "seconds": 3, "folder": "/side",
+          "data": "/side/data", "socket": "/tmp/side", "databases": ["shop"],
+          "rows": ["1 8 0 shop"]}
+      state.pg_restore_objects: { stdout: '{"databases": ["shop"], "rows": ["1 9 0 shop"]}' }
+    expect:
+      order: [side.load, report, decide, finish, "fence[db1]", exchange, promote, "rejoin[db2]"]
+      never: [discard, mark, fetch, replay, unlock, count, doubt, queue]
+      with: { decide: all commits since the dump of 2023-11-14 22:13:20+00 }
+
+  - name: a dump that does not load leaves production untouched
+    inputs: { before: "" }
+    mock: *dumps
+    fail: { side.load: failed }
+    expect: { exit: 1, order: [side.remove], never: [fence] }

@@ -8,6 +8,7 @@ description: |
   - You do not know the time: omit `before`. quorate lists the commits that destroyed the most.
   - No member has usable data: omit `before`. The copy replays the whole archive, and then the WAL
     that is left on the disk. If it does not fit, the plan says that it deletes the old tables.
+  - You have only dumps: the copy gets the last dump of each database, also with `before`.
 inputs:
   before:
     type: string
@@ -17,13 +18,13 @@ inputs:
     type: node
     default: ${{ postgresql.member_to_restore(cluster) }}
     description: The member that gets the backup, and becomes the primary
-  backup: { type: string, required: false, description: The label of another backup }
+  backup: { type: string, required: false, description: Another backup or dump }
   timeline: { type: integer, min: 1, required: false, description: Default is that of production }
 state:
   pg_restore_backups:
     for_each: ${{ list{ postgresql.facts(cluster, inputs.node).env and inputs.node } }}
     on: ${{ item }}
-    become: postgres
+    become: ${{ cluster.with.dumps and "root" or "postgres" }}
     cwd: /
     env: >-
       ${{ postgresql.extend(postgresql.backups_env(cluster, cluster.with, item, item),
@@ -50,7 +51,7 @@ state:
   pg_restore_commits:
     for_each: >-
       ${{ not inputs.before and cluster.leader and vars.is_working and not cluster.promoted
-        and cluster.leading or list{} }}
+        and not vars.beside.uses_dumps and cluster.leading or list{} }}
     on: ${{ item }}
     become: postgres
     cwd: /
@@ -67,7 +68,7 @@ state:
     on: ${{ item }}
     become: postgres
     cwd: /
-    env: ${{ postgresql.env(cluster, item) }}
+    env: ${{ postgresql.env(cluster, item, { HAS_DUMPS = vars.beside.uses_dumps }) }}
     script: scripts/restore/read-objects.sh
     timeout: 1m
 vars:
@@ -101,8 +102,8 @@ vars:
   exchanged: ${{ vars.is_new_machine and "the data and the untouched settings" or "the data" }}
   newer: ${{ postgresql.list_beyond_archive(cluster, vars.backups, run.discarded, vars.side) }}
   can_measure: >-
-    ${{ inputs.before ~= nil and not vars.is_in_place and not vars.is_elsewhere
-      and not vars.is_new_machine }}
+    ${{ (vars.side.dumps and vars.is_working or not vars.side.dumps and inputs.before ~= nil)
+      and not vars.is_in_place and not vars.is_elsewhere and not vars.is_new_machine }}
 preconditions:
   - id: manager
     check: postgresql.manager(cluster) == nil
@@ -129,7 +130,7 @@ preconditions:
       ${{ postgresql.timeline_choices(vars.side, inputs.before, inputs.backup,
         seen(seen(state, "pg_restore_timelines") or {}, inputs.node or "")) }}
   - id: target
-    check: inputs.before ~= nil or not vars.is_working
+    check: inputs.before ~= nil or not vars.is_working or vars.side.uses_dumps == true
     message: >-
       The cluster works, so name the point to which it goes back: --input before=TIME, as in
       '2026-03-14 02:10:00+01'. For the latest commit of a damaged server, stop it first.
@@ -192,7 +193,7 @@ steps:
   # reads the WAL from the member's disk.
   - id: mark
     title: Archive the present WAL of ${{ inputs.node }}
-    if: vars.is_working
+    if: vars.is_working and not vars.side.dumps
     <<: *on_member
     env: ${{ postgresql.env(cluster, inputs.node) }}
     script: scripts/side/mark.sh
@@ -216,6 +217,7 @@ steps:
     steps:
       - id: unlock
         title: Roll back the unfinished transactions that lock a table
+        if: not vars.side.dumps
         script: scripts/restore/unlock.sh
         <<: *harmless
       - id: report
@@ -228,7 +230,7 @@ steps:
         <<: *harmless
       - id: count
         title: Count the commits that the restore would lose
-        if: vars.can_measure
+        if: vars.can_measure and not vars.side.dumps
         env:
           POSITION: ${{ steps.report.outputs.value.position }}
           OWN_XID: ${{ steps.mark.ok and trim(steps.mark.outputs.stdout) or "" }}
@@ -250,8 +252,10 @@ steps:
               steps.report.outputs.side.lacking) }}
         command: [echo, "${{ steps.report.outputs.side.summary }}",
           "${{ steps.report.outputs.side.check }}",
+          "${{ steps.report.outputs.side.remarks or list{} }}",
           "${{ vars.can_measure and 'The restore loses ' .. vars.loss .. '.' or '' }}",
-          "${{ postgresql.describe_side_effects(vars.objects, steps.report.outputs.value) or '' }}"]
+          "${{ postgresql.describe_side_effects(vars.objects, steps.report.outputs.value,
+            vars.side) or '' }}"]
         outputs: { kept: "${{ steps.report.outputs.side.reach }}", loss: "${{ vars.loss }}" }
         <<: *harmless
     outputs:
@@ -284,7 +288,8 @@ steps:
   # The copy begins its timeline while it has no network. So the clients wait only for a stop, some
   # renames and a start, and production never gets a recovery target.
   - id: finish
-    title: End the recovery of the side copy, and stop it
+    title: ${{ vars.side.dumps and "Stop the side copy" or
+      "End the recovery of the side copy, and stop it" }}
     if: &replaces not vars.is_elsewhere
     <<: *on_member
     env: >-
@@ -321,7 +326,7 @@ steps:
 
   - id: queue
     title: Keep the WAL that the archive lacks
-    if: not vars.is_elsewhere and steps.check.outputs.copy.from_disk > 0
+    if: not vars.is_elsewhere and not vars.side.dumps and steps.check.outputs.copy.from_disk > 0
     <<: *on_member
     env: *at_position
     script: scripts/restore/queue-wal.sh
@@ -343,7 +348,7 @@ steps:
   - id: promote
     if: *replaces
     title: Start ${{ inputs.node }} as the primary
-    note: ${{ postgresql.describe_side_effects(vars.objects) }}
+    note: ${{ postgresql.describe_side_effects(vars.objects, nil, vars.side) }}
     promotes: ${{ inputs.node }}
     on: ${{ inputs.node }}
     become: true
@@ -359,7 +364,9 @@ steps:
     script: scripts/restore/tidy.sh
     outputs:
       removed: ${{ steps.finish.outputs.kept }}
-      kept: ${{ postgresql.advise_repository_hosts(vars.side, site) }}
+      kept: >-
+        ${{ postgresql.advise_repository_hosts(vars.side, site) ..
+          postgresql.describe_dump_settings(vars.side, steps.check.outputs.copy) }}
 
   # A rewind would need the WAL from before the target, which the new primary lacks.
   - id: rejoin

@@ -1,8 +1,8 @@
 title: Restore a backup beside production, and replay it up to a target
 description: |
-  The copy stays a paused standby with a private socket. It has no network, and can write only its
-  own folders. scripts/side/report.sh checks it, and scripts/side/remove.sh deletes it. After a
-  failure, this helper deletes it.
+  The copy stays a paused standby with a private socket. For dumps, it is a new server. It has no
+  network, and can write only its own folders. scripts/side/report.sh checks it, and
+  scripts/side/remove.sh deletes it. After a failure, this helper deletes it.
 helper: true
 inputs:
   plan: { type: map, required: true, description: The result of postgresql.plan_side }
@@ -21,8 +21,7 @@ setup:
     on: ${{ inputs.plan.member }}
     become: postgres
     cwd: /
-    env: >-
-      ${{ postgresql.backups_env(cluster, cluster.with, inputs.plan.member, inputs.plan.member) }}
+    env: ${{ postgresql.source_env(cluster, cluster.with, inputs.plan) }}
     script: scripts/side/source.sh
     secret: true
     repeatable: true
@@ -32,12 +31,14 @@ setup:
     title: Check that ${{ vars.node }} can isolate a side copy
     on: ${{ vars.node }}
     become: true
+    env: ${{ { HAS_DUMPS = inputs.plan.dumps and true } }}
     script: scripts/side/try-confinement.sh
     repeatable: true
     effect: {}
 
   - id: fetch
     title: Fetch the backup ${{ inputs.plan.backup.label }} into a side copy
+    if: &replays not inputs.plan.dumps
     note: ${{ inputs.plan.notes }}
     on: ${{ vars.node }}
     become: postgres
@@ -52,6 +53,7 @@ setup:
 
   - id: replay
     title: Replay the WAL in the side copy, which cannot write production's folders
+    if: *replays
     on: ${{ vars.node }}
     become: true
     env: *env
@@ -60,10 +62,25 @@ setup:
     programs: [unshare, setpriv, runuser, findmnt]
     repeatable: true
     effect: {}
+
+  - id: load
+    title: Load the dumps into a side copy, which cannot reach production
+    if: inputs.plan.dumps ~= nil
+    note: ${{ inputs.plan.notes }}
+    on: ${{ vars.node }}
+    become: true
+    env: ${{ inputs.plan.env }}
+    stdin: *source
+    script: scripts/dumps/load.sh
+    programs: [unshare, setpriv, runuser, findmnt, flock, pgrep]
+    repeatable: true
+    effect: {}
 steps:
   - id: missed
     title: Fail if the replay has missed its target
-    if: postgresql.find_side_failure(inputs.plan, inputs.point, steps.replay.outputs.value) ~= nil
+    if: >-
+      not inputs.plan.dumps and
+      postgresql.find_side_failure(inputs.plan, inputs.point, steps.replay.outputs.value) ~= nil
     fail: ${{ postgresql.find_side_failure(inputs.plan, inputs.point, steps.replay.outputs.value) }}
 always:
   - id: remove
@@ -76,7 +93,8 @@ always:
     # On a damaged backup or a gap, the tool would fail too, after it has overwritten the data.
     env: >-
       ${{ postgresql.extend(inputs.plan.env, { AFTER_FAILURE =
-        (steps.confine.failed or steps.replay.failed) and inputs.plan.other_way or nil }) }}
+        (steps.confine.failed or steps.replay.failed or steps.load.failed) and
+        inputs.plan.other_way or nil }) }}
     script: scripts/side/remove.sh
     repeatable: true
     effect: {}

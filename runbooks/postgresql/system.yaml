@@ -12,6 +12,10 @@ inputs:
     type: string
     pattern: "/.*"
     description: The folder with the backups of pg_basebackup. pgBackRest needs no setting
+  dumps:
+    type: string
+    pattern: "/.*"
+    description: The folder with the files of pg_dump or pg_dumpall. The other backups come first
   restore_folder: { type: string, pattern: "/.*", description: The folder for a side copy }
   restore_on: { type: string, description: The node for a side copy. Default is the primary }
   restore_check: { type: string, description: A query that is true in a good restore }
@@ -177,8 +181,8 @@ state:
     mock: { value: {} }
   backups:
     for_each: ${{ take(cluster.leading, 1) }}
-    on: ${{ postgresql.backups_host(cluster.with, item) }}
-    become: postgres
+    on: ${{ postgresql.backups_host(cluster.with, item, cluster) }}
+    become: ${{ cluster.with.dumps and "root" or "postgres" }}
     cwd: /
     env: ${{ postgresql.brief_backups_env(cluster, cluster.with, site, item) }}
     script: scripts/side/list.sh

@@ -89,3 +89,32 @@ cases:
   - name: the restore point needs a primary
     set: { cluster.members.db1.role: down }
     expect: { verdict: refused, check: primary }
+
+  - name: dumps are loaded and compared, and production gets no restore point
+    set: &dumps { cluster.with.dumps: /d }
+    mock: &loads
+      state.pg_tested_backups:
+        stdout: "now\t1700003600\ntool\tdumps\ndump_folder\t/d\nroom\t900000\n\
+          dump\tshop.sql\t1700000000\t+0000\t5000\tplain\t\t\t\n"
+      production: { stdout: '{"databases": ["shop"], "rows": ["1 900 0 shop"]}' }
+      report:
+        stdout: >-
+          {"seconds": 4, "check": "true", "folder": "/f", "socket": "/s", "databases": ["shop"],
+          "rows": ["1 800 0 shop"]}
+    expect:
+      order: [production, side.load, report, age, passed, remove]
+      never: [mark, side.fetch, side.replay]
+      with: { passed: shop (800 rows) }
+
+  - name: a dump with too few rows fails the test
+    set: *dumps
+    mock:
+      <<: *loads
+      production: { stdout: '{"databases": ["shop"], "rows": ["1 9000 0 shop"]}' }
+    expect: { exit: 1, message: production has about 9000, order: [remove], never: [passed] }
+
+  - name: no failed step lets a test of dumps pass
+    set: *dumps
+    mock: *loads
+    fail_each: [production, side.load, age]
+    expect: { exit: 1, never: [passed] }

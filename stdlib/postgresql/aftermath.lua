@@ -1,7 +1,7 @@
 -- What a restore changes besides the rows: logical replication, unlogged tables, and the settings of a new machine.
 -- `plan` is from postgresql.plan_side, `report` from scripts/side/report.sh, and `objects` from scripts/restore/read-objects.sh.
 
-local text = library "common/text"
+local loaded, text = library "postgresql/loaded", library "common/text"
 local m = {}
 
 local function name_all(one, many, names) return text.plural(#names, one, many) .. " " .. text.few_names(names) end
@@ -15,13 +15,14 @@ m.known_objects = func {
 }
 
 m.describe_side_effects = func {
-  summary = "describe_side_effects(objects[, report]) → a sentence on the slots, unlogged tables and subscriptions, or nil",
-  description = "The report replaces what the side copy knows better. Its slots are lost.",
-  call = function(objects, report)
+  summary = "describe_side_effects(objects[, report, plan]) → a sentence on slots, unlogged tables and subscriptions, or nil",
+  description = "The report replaces what the side copy knows better. Its slots are lost. A dump has the unlogged rows.",
+  call = function(objects, report, plan)
     local slots, parts = objects.logical_slots or {}, list{}
     local unlogged, subscriptions = (report or objects).unlogged or {}, (report or objects).subscriptions or {}
     parts[#parts + 1] = slots[1] and "loses the logical " .. name_all("slot", "slots", slots)
-    parts[#parts + 1] = unlogged[1] and "empties the unlogged " .. name_all("table", "tables", unlogged)
+    parts[#parts + 1] = not (plan or {}).dumps and unlogged[1] and
+      "empties the unlogged " .. name_all("table", "tables", unlogged) or nil
     parts[#parts + 1] = subscriptions[1] and "can disable the " .. name_all("subscription", "subscriptions", subscriptions)
     return parts[1] and "The restore " .. text.names(parts) .. "."
   end,
@@ -73,10 +74,16 @@ m.advise_repository_hosts = func {
   end,
 }
 
+m.describe_dump_settings = func {
+  summary = "describe_dump_settings(plan, report) → what dumps have not restored, or an empty text for another backup",
+  call = function(plan, report) return plan.dumps and loaded.describe_settings(plan, report) or "" end,
+}
+
 m.list_remaining_work = func {
   summary = "list_remaining_work(cluster, plan, facts, report) → what a person must do after the restore",
   description = "`facts` is the answer of the member before the restore.",
   call = function(cluster, plan, facts, report)
+    if plan.dumps then return loaded.list_work(plan, report) end
     local work, subscriptions = list{}, report.subscriptions or {}
     if subscriptions[1] and postgresql.may_lose_commits(plan, facts, report) then work[1] = advise_subscribing(subscriptions) end
     if report.has_archive and not postgresql.has_archive(cluster, plan.member) then work[#work + 1] = advise_archiving(plan) end

@@ -2,7 +2,7 @@
 
 local times, text = library "postgresql/times", library "common/text"
 local backups, readings = library "postgresql/backup_list", library "postgresql/readings"
-local timelines = library "postgresql/timelines"
+local timelines, dumps, dump_choice = library "postgresql/timelines", library "postgresql/dumps", library "postgresql/dump_choice"
 local m = {}
 
 local default_segment = 16 << 20
@@ -103,13 +103,15 @@ m.parse_backups = func {
   summary = "parse_backups(stdout) → the tool, the backups (the oldest first), the timelines, and the room for a side copy",
   call = function(stdout)
     local found = { backups = list{}, histories = {}, copies = list{}, unreadable = list{}, repositories = list{},
-                    archives_of_tool = list{}, places = list{}, member_hosts = list{} }
+                    archives_of_tool = list{}, places = list{}, member_hosts = list{}, dumps = list{} }
     local segment, forks, systems = nil, list{}, {}
     for _, line in ipairs(lines(stdout)) do
       local field = {}
       for word in string.gmatch(line .. "\t", "([^\t]*)\t") do field[#field + 1] = word end
       local key, value = field[1], field[2]
-      if contains({ "tool", "system", "version", "archive_mode", "config", "host" }, key) then found[key] = value
+      if contains({ "tool", "system", "version", "archive_mode", "config", "host", "dump_folder", "timer" }, key) then
+        found[key] = value
+      elseif key == "dump" then table.insert(found.dumps, dump_choice.read_row(field))
       elseif key == "member" then table.insert(found.member_hosts, value)
       elseif key == "empty" then found.is_empty = true
       elseif key == "place" then table.insert(found.places, { repository = tonumber(value), folder = field[3], host = field[4] })
@@ -138,6 +140,13 @@ local function find_folders_on_members(found, own)
   return not backups.describe_silence(found) and all(own, is_on_member) and map(places, "folder") or nil
 end
 
+local function list_old_copies(found)
+  return map(filter(found.copies, function(side) return found.now - side.changed > 3600 end), function(side)
+    return "an old side copy takes room on the primary. To delete it there: sudo -u postgres sh " ..
+      text.shell_word(side.folder .. "/remove")
+  end)
+end
+
 local function list_warnings(found, newest, folders)
   local warnings = list{}
   local function warn(words) warnings[#warnings + 1] = words or nil end
@@ -149,11 +158,20 @@ local function list_warnings(found, newest, folders)
   warn(backups.describe_silence(found))
   warn(folders and "all backups are on the members, in " .. text.names(folders) .. ", and would be lost with them. Keep a " ..
     "copy of the backups and the archive on another machine")
-  for _, side in ipairs(found.copies) do
-    warn(found.now - side.changed > 3600 and "an old side copy takes room on the primary. To delete it there: sudo -u " ..
-      "postgres sh " .. text.shell_word(side.folder .. "/remove"))
+  warn(found.dump_folder and "quorate neither tests nor restores the dumps, because " ..
+    (found.tool == "plain" and "base_backups" or "pgBackRest") .. " comes first")
+  return concat(warnings, list_old_copies(found))
+end
+
+local function advise_dumps(found)
+  local job = "add this line to /etc/crontab, create the folder for postgres, and set `dumps: /var/backups/postgresql`:\n" ..
+    "0 2 * * * postgres pg_dumpall -f /var/backups/postgresql/all-$(date +\\%F).sql"
+  if found.timer then
+    job = "set `dumps: /var/backups/postgresql/" .. found.timer .. "`, and start Debian's weekly timer:\n" ..
+      "sudo systemctl enable --now pg_dump@" .. found.timer .. ".timer pg_dump@" .. found.timer .. ".service"
   end
-  return warnings
+  return "if you have dumps, name their folder as `dumps` under 'with'. For a restore to any time, archive the WAL with " ..
+    "pgBackRest. To begin with dumps, " .. job
 end
 
 local function judge_foreign_backups(found)
@@ -186,13 +204,15 @@ m.judge_backups = func {
   call = function(found)
     if found.why then return judge_unreadable("pgBackRest reports: " .. found.why) end
     if not found.tool and found.archives then
-      return { unchecked = "the backups, because quorate finds no pgBackRest in archive_command, and base_backups is not set" }
+      return { unchecked = "the backups, because quorate finds no pgBackRest in archive_command, and neither base_backups " ..
+                           "nor dumps is set" }
     end
     if not found.tool then
       return { unchecked = "the backups, because the server archives no WAL. quorate does not know whether you have dumps or " ..
-                           "snapshots",
-               warnings = list{ "quorate cannot restore a dump, so test yours by hand. For a restore to any time, archive the " ..
-                                "WAL with pgBackRest, or with your own command and base_backups under 'with'" } }
+                           "snapshots", warnings = list{ advise_dumps(found) } }
+    end
+    if found.tool == "dumps" then
+      return dumps.judge(found, find_folders_on_members(found, { { repository = 1 } }), list_old_copies(found))
     end
     local own = filter(found.backups, function(backup) return timelines.is_of_system(backup, found.system) end)
     local newest = own[#own]
@@ -220,8 +240,12 @@ m.member_for_test = func {
 }
 
 m.backups_host = func {
-  summary = "backups_host(settings, member) → the node that lists the backups: with base_backups restore_on, or the member",
-  call = function(settings, name) return settings.base_backups and settings.restore_on or name end,
+  summary = "backups_host(settings, member[, cluster]) → the node that lists the backups: restore_on, or the member",
+  why = "Only the member knows its pgBackRest, which comes before the dumps.",
+  call = function(settings, name, cluster)
+    local has_only_dumps = settings.dumps and cluster and not postgresql.has_archive(cluster, name)
+    return (settings.base_backups or has_only_dumps) and settings.restore_on or name
+  end,
 }
 
 m.brief_backups_env = func {
@@ -230,7 +254,7 @@ m.brief_backups_env = func {
     local hosts = keys(cluster.members)
     for member in pairs(cluster.members) do hosts = concat(hosts, list{ site.nodes[member].address }) end
     return postgresql.extend(postgresql.backups_env(cluster, settings, name),
-      { BRIEF = 1, HOST = postgresql.backups_host(settings, name), MEMBER_HOSTS = table.concat(hosts, " ") })
+      { BRIEF = 1, HOST = postgresql.backups_host(settings, name, cluster), MEMBER_HOSTS = table.concat(hosts, " ") })
   end,
 }
 
@@ -238,11 +262,15 @@ m.backups_env = func {
   summary = "backups_env(cluster, settings, member[, node]) → the variables with which scripts/side finds the backups",
   why = "The variables of production's socket are missing, so that no script of the side copy can reach it by mistake.",
   call = function(cluster, settings, name, node)
-    node = node or postgresql.backups_host(settings, name)
+    node = node or postgresql.backups_host(settings, name, cluster)
     local own = lib.facts(cluster, name).env or {}
     local env = { BIN = own.BIN or "", SIDE = "quorate-side-restore", SIDE_FOLDER = "", SIDE_OWNER = "",
                   BASE_BACKUPS = settings.base_backups or "" }
     if node == name then env.UNIT, env.CONFIG, env.PGDATA = own.UNIT, own.CONFIG, own.PGDATA end
+    env.DUMPS = settings.dumps
+    if settings.dumps and node ~= name then
+      env.MEMBER_SYSTEM, env.MEMBER_IS_EMPTY = lib.facts(cluster, name).database or "", lib.facts(cluster, name).is_empty == true
+    end
     return env
   end,
 }

@@ -1,6 +1,7 @@
 -- What the replay of a side copy has shown. `plan` is from postgresql.plan_side.
 
 local times, text = library "postgresql/times", library "common/text"
+local loaded = library "postgresql/loaded"
 local m = {}
 
 local function without_period(words) return (string.gsub(trim(words), "[.%s]+$", "")) end
@@ -125,6 +126,13 @@ local function list_loads(plan, report, production)
     return concat(found, list{ "To load a dropped table back, give that output to this command on " .. plan.member .. ": " ..
       load .. " -f -" })
   end
+  if plan.dumps then
+    local name = is_known and text.shell_word(plan.env.DATABASE .. "_restored") or "DATABASE_restored"
+    found[#found + 1] = "To load one database under a new name: " ..
+      client("createdb", plan.production.host, plan.production.port) .. " -T template0 " .. name .. " && " ..
+      client("pg_dump", report.socket, 5432) .. " " .. database .. " | " ..
+      client("psql", plan.production.host, plan.production.port) .. " -Xq1 -v ON_ERROR_STOP=1 -d " .. name .. " -f -"
+  end
   return concat(found, list{ "To load a dropped table back: " .. dump .. " | " .. load .. " -f -",
     "To load the old rows of a table into the new table TABLE_restored: " .. client("psql", report.socket, 5432) .. " -X -d " ..
     database .. " -c 'copy (table TABLE) to stdout' | " .. load ..
@@ -153,12 +161,15 @@ local function list_gaps(plan, report)
   gaps[#gaps + 1] = (gaps[1] or asks) and ending or nil
   gaps[#gaps + 1] = gaps[1] and plan.omitted
   gaps[#gaps + 1] = plan.backup.has_errors and "pgBackRest has found damaged pages in the backup " .. plan.backup.label .. "."
-  for _, folder in ipairs(plan.purpose == "restore" and take(report.misplaced or list{}, 3) or {}) do
-    gaps[#gaps + 1] = "postgres cannot write " .. folder .. ", so these files would move to the disk of the data. To keep " ..
+  return gaps
+end
+
+local function list_misplaced(plan, report)
+  return map(plan.purpose == "restore" and take(report.misplaced or list{}, 3) or list{}, function(folder)
+    return "postgres cannot write " .. folder .. ", so these files would move to the disk of the data. To keep " ..
       "their place, mount their disk, and start a new run after this command there: sudo install -d -o postgres -g postgres " ..
       "-m 700 " .. text.shell_word(folder)
-  end
-  return gaps
+  end)
 end
 
 local function describe_former_wal(report)
@@ -167,18 +178,25 @@ local function describe_former_wal(report)
     text.plural(report.from_disk, " file", " files") .. " from there."
 end
 
+local function describe_replayed(plan, report, production)
+  local reached = plan.purpose == "test" and "the restore point of this run" or describe_reach(report)
+  return { faults = list{}, remarks = list{}, doubts = list_gaps(plan, report), lacking = list_own_databases(production, report),
+           summary = "The backup " .. plan.backup.label .. " (" .. plan.size .. ", " .. plan.age .. " old) has reached " ..
+             reached .. ". This took " .. text.span(report.seconds) .. "." .. describe_former_wal(report) }
+end
+
 m.describe_side = func {
-  summary = "describe_side(plan, report[, production, run_id]) → { summary, check, check_passed, gap, reach, lacking }",
+  summary = "describe_side(plan, report[, production, run_id]) → { summary, check, check_passed, gap, warning, reach, … }",
   description = "The arguments are from scripts/side/report.sh and scripts/restore/read-objects.sh. `lacking` names the " ..
     "databases that only production has.",
   call = function(plan, report, production, run_id)
-    local gaps, lacking = list_gaps(plan, report), list_own_databases(production, report)
-    local reached = plan.purpose == "test" and "the restore point of this run" or describe_reach(report)
+    local result = (plan.dumps and loaded.judge or describe_replayed)(plan, report, production)
+    local gaps, lacking = concat(result.doubts, list_misplaced(plan, report)), result.lacking
     return {
-      summary = "The backup " .. plan.backup.label .. " (" .. plan.size .. ", " .. plan.age .. " old) has reached " ..
-        reached .. ". This took " .. text.span(report.seconds) .. "." .. describe_former_wal(report),
-      check = describe_check(plan, report), check_passed = report.check == "true" and not list_unusable(plan, report)[1],
-      gap = gaps[1] and table.concat(gaps, " "),
+      summary = result.summary, check = table.concat(concat(result.faults, describe_check(plan, report)), " "),
+      check_passed = report.check == "true" and not list_unusable(plan, report)[1] and not result.faults[1],
+      gap = gaps[1] and table.concat(gaps, " "), remarks = result.remarks[1] and table.concat(result.remarks, " "),
+      warning = (gaps[1] or result.remarks[1]) and table.concat(concat(gaps, result.remarks), " "),
       lacking = lacking[1] and text.plural(#lacking, "the database ", "the databases ") .. text.names(lacking, 20),
       reach = "The side copy runs in " .. report.folder .. " on " .. plan.node .. ". " ..
         table.concat(list_loads(plan, report, production), "\n") .. "\nTo delete it: sudo -u postgres sh " ..

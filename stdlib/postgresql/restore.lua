@@ -8,7 +8,7 @@ local function has_data(cluster, name) return not members.has_no_data(cluster, c
 
 local function is_of_other_database(cluster, name, plan)
   local database = lib.facts(cluster, name).database
-  return database ~= nil and plan ~= nil and plan.backup ~= nil and database ~= plan.system
+  return database ~= nil and plan ~= nil and plan.backup ~= nil and not plan.dumps and database ~= plan.system
 end
 
 local function read_timeline(member) return tonumber(string.match(member.history or "", "^%d+:(%d+)")) or 0 end
@@ -71,6 +71,9 @@ m.timeline_choices = func {
   summary = "timeline_choices(plan, before[, backup, commits]) → a `fix` for each history that can be production's",
   description = "`commits` is the answer of scripts/restore/read-timelines.sh.",
   call = function(plan, before, backup, commits)
+    if plan.earlier then
+      return list{ { runbook = "postgresql/restore", inputs = plan.earlier.inputs, advice = plan.earlier.advice } }
+    end
     if plan.foreign_backup then
       return list{ { runbook = "postgresql/restore", inputs = { backup = plan.foreign_backup, before = before },
                      advice = "If " .. plan.member .. " is a new machine, and you do not need its present data" } }
@@ -186,8 +189,9 @@ m.describe_lost_commits = func {
   summary = "describe_lost_commits(plan, stdout, is_running[, databases]) → the loss of a restore to the plan's target, in words",
   description = "`stdout` is that of scripts/restore/read-commits.sh. A running primary commits more until its fence.",
   call = function(plan, stdout, is_running, databases)
-    if not plan.target.text then return "" end
+    if not (plan.target.text or plan.dumps) then return "" end
     if databases then return databases .. ", and " .. postgresql.describe_lost_commits(plan, stdout, is_running) end
+    if plan.dumps then return "all commits since the dump of " .. plan.dumps.since end
     local commits, since = postgresql.parse_commits(stdout), " from " .. plan.target.text .. " on"
     if not commits.total or commits.total == 0 and not commits.is_complete then return "all commits" .. since end
     if commits.total == 0 and is_running then return "no commit so far, but each one until the fence" end
@@ -201,6 +205,7 @@ m.describe_lost_commits = func {
 m.describe_restore_loss = func {
   summary = "describe_restore_loss(cluster, plan) → the loss of a restore whose side copy cannot measure it first",
   call = function(cluster, plan)
+    if plan.dumps then return "all commits since the dump of " .. plan.dumps.since .. ", and each database without a dump" end
     if is_of_other_database(cluster, plan.member, plan) then
       return "the present database of " .. plan.member .. ", and any commits that the archive lacks"
     end

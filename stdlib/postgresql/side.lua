@@ -2,7 +2,7 @@
 
 local times, timelines, text = library "postgresql/times", library "postgresql/timelines", library "common/text"
 local backup_list, other_way = library "postgresql/backup_list", library "postgresql/other_way"
-local readings = library "postgresql/readings"
+local readings, dumps = library "postgresql/readings", library "postgresql/dumps"
 local m = {}
 
 local most_branches = 8 -- each costs the fetch of a few WAL files
@@ -27,17 +27,16 @@ local function describe_error(answer)
   return without_period(text.without_credentials(lines(trim(answer.stderr))[1] or "the exit status is " .. answer.status)) .. "."
 end
 
-local function find_tool_problem(settings, answer, plan)
+local function find_tool_problem(cluster, settings, answer, plan)
   local name = plan.member
-  local host = plan.purpose == "test" and postgresql.backups_host(settings, name) or name
+  local host = plan.purpose == "test" and postgresql.backups_host(settings, name, cluster) or name
   if not answer.ok then return "quorate cannot list the backups on " .. host .. ": " .. describe_error(answer) end
   local found = answer.value
   if found.why then return "pgBackRest cannot list the backups on " .. host .. ": " .. without_period(found.why) .. "." end
   if not found.tool then
     return "quorate does not know whether you have a backup. It finds no pgBackRest in the archive_command of " .. name ..
-      ", and no stanza with its data folder as pg1-path. For backups of pg_basebackup, set base_backups under 'with' of the " ..
-      "cluster. quorate cannot use other backup tools, or restore a dump. Load a dump into a new server with psql or " ..
-      "pg_restore."
+      ", and no stanza with its data folder as pg1-path. Under 'with' of the cluster, set dumps for a folder of pg_dump " ..
+      "or pg_dumpall, or base_backups for one of pg_basebackup. quorate cannot use other backup tools."
   end
 end
 
@@ -111,19 +110,32 @@ local function measure_least_wal(found, plan)
   return is_known and math.max(0, math.min(last.position - plan.backup.stop, 128 << 20)) or 0
 end
 
-local function build_env(cluster, settings, site, found, plan, choice, options)
-  local target, archive_end = plan.target, backup_list.find_archive_end(found, plan.system)
-  local is_end_known = archive_end and archive_end.timeline == plan.timeline
+-- Adds what each tool needs, after the choice of the backup.
+local function complete_plan(plan, cluster, settings, site, found, options)
+  plan.size, plan.age = text.bytes(plan.backup.bytes), text.span(found.now - plan.backup.started)
+  plan.is_tight = (found.room or 0) < plan.backup.bytes
+  plan.may_be_tight = plan.may_be_tight or plan.is_tight
+  if options.beside and (settings.restore_on or settings.restore_folder) then
+    table.insert(plan.notes, "It ignores restore_on and restore_folder, because only a copy beside the data can replace it.")
+  end
   -- Several clusters can share restore_folder.
   local owner = site.name .. "-" .. keys(cluster.members)[1] .. "-" .. (lib.facts(cluster, plan.member).env.UNIT or "")
-  return postgresql.extend(postgresql.backups_env(cluster, settings, plan.member, plan.node), {
+  plan.env = postgresql.extend(postgresql.extend(postgresql.backups_env(cluster, settings, plan.member, plan.node), plan.env), {
     SIDE = "quorate-side-" .. options.purpose,
     SIDE_FOLDER = not options.beside and settings.restore_folder or "",
     SIDE_OWNER = "-" .. string.gsub(owner, "[^%w.-]", "_"),
-    BACKUP = plan.backup.label, BACKUP_TIMELINE = plan.backup.timeline, BACKUP_KIB = plan.backup.bytes // 1024,
-    BACKUP_FILE = plan.backup.first_file or "", IS_MEASURED = options.beside == true,
-    WAL_KIB = measure_least_wal(found, plan) // 1024,
+    BACKUP = plan.backup.label, BACKUP_KIB = plan.backup.bytes // 1024, IS_MEASURED = options.beside == true,
     IF_FULL = "Free space there" .. (options.beside and "" or ", or set restore_folder or restore_on under 'with'"),
+    CHECK = settings.restore_check or "select true", DATABASE = settings.restore_database or "postgres",
+  })
+end
+
+local function build_replay_env(found, plan, choice, options)
+  local target, archive_end = plan.target, backup_list.find_archive_end(found, plan.system)
+  local is_end_known = archive_end and archive_end.timeline == plan.timeline
+  return {
+    BACKUP_TIMELINE = plan.backup.timeline, BACKUP_FILE = plan.backup.first_file or "",
+    WAL_KIB = measure_least_wal(found, plan) // 1024,
     IF_DAMAGED = plan.if_damaged, SYSTEM = plan.system or "", TIMELINE = plan.timeline,
     HISTORY = to_words(choice.path), BRANCHES = target.seconds and to_words(take(choice.branches, most_branches)) or "",
     RIVALS = not target.text and to_words(take(choice.rivals, most_branches)) or "",
@@ -133,8 +145,7 @@ local function build_env(cluster, settings, site, found, plan, choice, options)
     ARCHIVE_END = is_end_known and archive_end.position or "",
     -- A test must prove the archive alone.
     DISK_WAL = options.purpose ~= "test" and plan.node == plan.member,
-    CHECK = settings.restore_check or "select true", DATABASE = settings.restore_database or "postgres",
-  })
+  }
 end
 
 -- Fills the plan, and returns the kind and the words of a refusal, or nil.
@@ -144,11 +155,18 @@ local function fill_plan(plan, cluster, settings, site, answer, options)
   if not lib.facts(cluster, plan.member).env then
     return "tool", "quorate knows no instance of this cluster on " .. plan.member .. ". Run diagnose."
   end
-  local problem = find_tool_problem(settings, answer, plan)
+  local problem = find_tool_problem(cluster, settings, answer, plan)
   local is_read = answer.ok and not answer.value.why and not (answer.value.unreadable or {})[1]
   local last_resort = is_read and postgresql.describe_last_resort(cluster) or ""
   if problem then return "tool", problem .. last_resort end
   local found, target = answer.value, plan.target
+  if found.tool == "dumps" then
+    local databases = (readings.known_facts(cluster, cluster.leader or "") or {}).databases
+    local env, refusal = dumps.fill_plan(plan, found, settings, options, databases)
+    if refusal then return "none", refusal .. (found.dumps[1] and "" or last_resort) end
+    plan.env = env
+    return complete_plan(plan, cluster, settings, site, found, options)
+  end
   if not found.backups[1] then return "none", describe_no_backup(settings, found) .. last_resort end
 
   plan.system = find_system(cluster, found, target, options)
@@ -209,13 +227,9 @@ local function fill_plan(plan, cluster, settings, site, answer, options)
   plan.is_new_member = not own_system or not timelines.is_of_system(plan.backup, own_system)
   plan.other_way = plan.purpose == "restore" and other_way.describe(found, plan) or nil
   plan.if_damaged = advise_other_backup(usable, plan.backup, target, found.tool)
-  plan.env = build_env(cluster, settings, site, found, plan, choice, options)
-  plan.size, plan.age = text.bytes(plan.backup.bytes), text.span(found.now - plan.backup.started)
-  plan.is_tight = (found.room or 0) < plan.backup.bytes
+  plan.env = build_replay_env(found, plan, choice, options)
   plan.may_be_tight = (found.room or 0) < plan.backup.bytes + measure_least_wal(found, plan)
-  if options.beside and (settings.restore_on or settings.restore_folder) then
-    table.insert(plan.notes, "It ignores restore_on and restore_folder, because only a copy beside the data can replace it.")
-  end
+  complete_plan(plan, cluster, settings, site, found, options)
 end
 
 m.plan_side = func {
@@ -232,6 +246,7 @@ m.plan_side = func {
     local production = options.purpose == "test" and readings.known_facts(cluster, cluster.leader or "") or {}
     plan.invalid_in_production = production.invalid_databases
     plan.kind, plan.refusal = fill_plan(plan, cluster, settings, site, answer, options)
+    plan.uses_dumps = answer and answer.ok and answer.value.tool == "dumps" or nil
     return plan
   end,
 }
@@ -260,12 +275,21 @@ m.judge_room = func {
       if disk.need > room then
         local words = "The side copy needs " .. text.bytes(disk.need) .. " in " .. disk.folder .. " on " .. plan.node ..
           ", but may take only " .. text.bytes(room) .. "."
-        -- A twentieth of the free space stays free.
-        if disk.need > room + disk.tables * 19 // 20 then return { lack = words } end
+        -- A twentieth of the free space stays free. Only the load shows the size of a dump's tables.
+        if plan.dumps or disk.need > room + disk.tables * 19 // 20 then return { lack = words } end
         verdict = { lack = words, fits_in_place = true }
       end
     end
     return verdict
+  end,
+}
+
+m.source_env = func {
+  summary = "source_env(cluster, settings, plan) → the variables of scripts/side/source.sh",
+  call = function(cluster, settings, plan)
+    local production = plan.production or {}
+    return postgresql.extend(postgresql.backups_env(cluster, settings, plan.member, plan.member),
+      plan.dumps and { HAS_DUMPS = true, MEMBER_SOCKET = production.host or "", MEMBER_PORT = production.port or "" })
   end,
 }
 

@@ -136,6 +136,7 @@ select json_strip_nulls(json_build_object(
   -- After an error, a worker ends, and the next one starts 5 s later (wal_retrieve_retry_interval).
   'stopped_subscriptions', array(select subname from pg_subscription as own where subenabled and not pg_is_in_recovery()
     and not exists (select from pg_stat_subscription where subid = own.oid and pid is not null) order by 1),
+  'databases', array(select datname from pg_database where datallowconn order by 1),
   'invalid_databases', array(select datname from pg_database where datconnlimit = -2),
   'expects_remote_clients', exists (select from pg_hba_file_rules where type <> 'local' and auth_method <> 'reject'
     and address !~ '^(127\.|::1$|localhost$|samehost$)'),

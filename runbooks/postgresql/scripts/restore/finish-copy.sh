@@ -4,6 +4,7 @@
 # shellcheck disable=SC2034,SC2154 # the included files set and read the variables
 set -e
 . ./lib/promotion.sh # include
+. ./../dumps/lib/finish.sh # include
 
 # The copy had no archiver. The server would queue each old file again, and many commands refuse a file that the archive has.
 queue_new_files() (
@@ -51,6 +52,7 @@ SQL
 }
 
 trap '[ $? = 0 ] || echo "$OTHER_WAY"' EXIT
+[ -z "${LOADS-}" ] || end_load
 ! is_replaying || promote_side
 if [ "$DISABLES_SUBSCRIPTIONS" = true ] && is_side_running; then disable_subscriptions; fi
 stop_side

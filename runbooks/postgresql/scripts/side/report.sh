@@ -12,6 +12,7 @@ add_text folder "$side"
 add_text data "$data"
 add_text socket "$(cat "$side/socket")"
 add_objects ask_side
+[ -z "${LOADS-}" ] || add_rows ask_side
 [ "$SIDE_FOLDER" ] || add_lines misplaced "$(list_misplaced | tee "$side/misplaced")"
 if IFS= read -r former_wal 2>/dev/null <"$side/former-wal"; then
   add_text former_wal "$former_wal"

@@ -151,9 +151,12 @@ kill_tree() (
   kill -KILL "$1" 2>/dev/null || true
 )
 
-# After a reboot, another process can have the ID.
+# After a reboot, another process can have the ID. A server with dumps has its own namespace, where its ID is 1.
 # shellcheck disable=SC3013 # dash, bash and BusyBox have `test -ef`
-is_side_running() { read -r server 2>/dev/null <"$data/postmaster.pid" && [ "/proc/$server/cwd" -ef "$data" ]; }
+is_side_process() { read -r server 2>/dev/null <"$1" && [ "/proc/$server/cwd" -ef "$data" ]; }
+is_side_running() {
+  if [ -e "$side/outer-pid" ]; then is_side_process "$side/outer-pid"; else is_side_process "$data/postmaster.pid"; fi
+}
 
 stop_side() {
   ! is_side_running || { kill -INT "$server" && while is_alive "$server"; do sleep 0.05; done; }

@@ -36,7 +36,13 @@ load_source() {
 $(if [ "${SOURCE-}" ]; then printf %s "$SOURCE" | base64 -d; elif [ "${CONFIG-}" ]; then print_source; fi)
 END
   [ -z "$BASE_BACKUPS" ] || tool=plain
+  [ -z "${DUMPS-}" ] || tool=${tool:-dumps}
 }
+
+# Root lists the dumps, and ../../dumps/load.sh loads them. They have no WAL, and show no size of a tablespace.
+dumps_list() { print_place 1 "$DUMPS"; }
+dumps_wal() { return 1; }
+dumps_tablespaces() { :; }
 
 # fetch_wal NAME PATH: like TOOL_wal. PATH begins at the data folder `wal_home`. After an error, it prints the reason.
 fetch_wal() { "${tool}_wal" "$1" "$2"; }

@@ -1,0 +1,182 @@
+-- Chooses among the files of scripts/dumps/lib/find.sh: the newest dump of each database, of the roles, and of the cluster.
+
+local names, times = library "postgresql/dump_names", library "postgresql/times"
+local lib = {}
+
+local day, night = 86400, 6 * 3600
+lib.longest_pause = 7 * day -- of a series that still runs
+
+local is_dump = { archive = true, create = true, plain = true, cluster = true, roles = true }
+
+function lib.read_row(field)
+  return { path = field[2], changed = tonumber(field[3]), zone = field[4], bytes = tonumber(field[5]), kind = field[6],
+           database = field[7] ~= "" and field[7] or nil, created = field[8] ~= "" and field[8] or nil,
+           has_tables = field[9] == "yes" or nil }
+end
+
+-- ---- the time of each file
+
+local function read_offset(zone)
+  local utc = times.parse_time "2000-01-02 00:00Z"
+  return utc - (times.parse_time("2000-01-02 00:00" .. zone) or utc)
+end
+
+-- 03-04-2027 is the day on which the file has changed, or else in the order of the other files. → the time, and the day as
+-- text if no more is known
+local function find_time_in_path(file, date, is_month_first)
+  local offset = date.is_utc and 0 or read_offset(file.zone)
+  local days = list{ is_month_first and date.month_first or date.day or date.month_first, date.month_first or date.day, date.day }
+  local midnight = (find(days, function(one) return (file.changed + offset - one) // day == 0 end) or days[1]) - offset
+  if date.clock then return midnight + date.clock end
+  local time = math.min(math.max(file.changed, midnight), midnight + day - 1)
+  return time, time ~= file.changed and string.sub(times.format_time(midnight + offset), 1, 10) or nil
+end
+
+-- A copy of the folder gives each file a new time. A file with no other time then ranks last, like one of a week or a month.
+local function add_times(files, now)
+  local is_month_first = any(files, function(file) return file.date ~= nil and not file.date.day end)
+  for _, file in ipairs(files) do
+    local time, only_day = file.created and times.parse_time(file.created .. file.zone), nil
+    if not time and file.date then time, only_day = find_time_in_path(file, file.date, is_month_first) end
+    file.is_dated = time ~= nil and time < now + day
+    file.time = file.is_dated and time or file.changed
+    file.when = file.is_dated and only_day or times.format_time(file.time)
+  end
+  local is_copied = any(files, function(file) return is_dump[file.kind] and file.changed > file.time + 2 * day end)
+  for _, file in ipairs(files) do
+    file.is_ranked = file.is_dated or not (is_copied or file.is_partial)
+    file.rank = file.time - (file.is_ranked and 0 or now)
+  end
+end
+
+-- ---- what each file is a dump of
+
+local function find_subject(file, known, only)
+  if file.kind == "roles" or file.kind == "cluster" then return file.kind end
+  file.is_named_by_path = not file.database
+  file.database = file.database or names.name_database(file.path, file.series, known, only)
+  return "database " .. file.database
+end
+
+-- A file that is no dump counts if its series has one. So does an empty one with the name of a dump, such as shop.sql.gz.
+local function add_subjects(files, known, only)
+  local owners = {}
+  for _, file in ipairs(sorted(filter(files, function(one) return is_dump[one.kind] end), "rank")) do
+    file.is_good, file.subject = true, find_subject(file, known, only)
+    owners[file.series] = file.subject
+  end
+  for _, file in ipairs(filter(files, function(one) return not one.is_good end)) do
+    file.subject = owners[file.series] or file.kind ~= "other" and names.is_named_like_dump(file.series) and
+      find_subject(file, known, only) or nil
+  end
+end
+
+-- → the files that count, the newest first. `databases`: those of the server. `checked`: restore_database.
+function lib.list_files(found, databases, checked)
+  local files = map(filter(found.dumps, function(file) return file.kind ~= "open" end), function(file)
+    file = copy(file)
+    file.series, file.date, file.is_partial = names.read_path(file.path)
+    return file
+  end)
+  local own = filter(databases or list{}, function(name) return name ~= "postgres" and name ~= "template1" end)
+  add_times(files, found.now)
+  add_subjects(files, concat(own, list{ checked }), checked or not own[2] and own[1] or nil)
+  -- An archive also has the owner and the settings of its database.
+  local by_kind = sorted(sorted(filter(files, "subject"), "path"), function(file) return file.kind == "plain" and 1 or 0 end)
+  return sorted(by_kind, function(file) return -file.rank end)
+end
+
+-- ---- the choice
+
+local function has_data(file) return file.kind ~= "roles" end
+local function is_tiny_beside(file, other) return file.bytes * 10 < other.bytes end
+
+-- The newest file of each series that still runs.
+local function list_heads(files)
+  local is_seen = {}
+  return filter(files, function(file)
+    local is_first = not is_seen[file.series]
+    is_seen[file.series] = true
+    return is_first and file.rank > files[1].rank - lib.longest_pause
+  end)
+end
+
+-- A job can also dump the schema or one table, into a series of its own.
+local function choose_good(heads)
+  local rivals = filter(heads, function(file) return file.rank > heads[1].rank - day - night end)
+  return find(rivals, function(file) return not any(rivals, function(other) return is_tiny_beside(file, other) end) end)
+end
+
+-- The other files that can be the right one: `larger`, `twin` and `undated`, and `rival`, which another job has written.
+local function add_alternatives(choice, good, heads)
+  local file = choice.file
+  choice.larger = find(good, function(other)
+    return other.time > file.time - lib.longest_pause and is_tiny_beside(file, other)
+  end)
+  choice.twin = not file.is_dated and find(good, function(other)
+    return not other.is_dated and math.abs(file.time - other.time) < 60 and other.bytes ~= file.bytes and
+      not is_tiny_beside(other, file)
+  end) or nil
+  choice.undated = file.is_ranked and find(good, function(other) return not other.is_ranked and not other.is_partial end) or nil
+  choice.rival = find(heads, function(other)
+    return names.name_job(other.series) ~= names.name_job(file.series) and not is_tiny_beside(other, file)
+  end)
+end
+
+-- → { file, earlier, bad, is_pinned }, and the alternatives
+local function choose_for_subject(files, is_pinned)
+  local good = filter(files, "is_good")
+  local pinned, heads = find(good, is_pinned), list_heads(good)
+  local file = pinned or choose_good(heads)
+  if not file then return { bad = files[1] } end
+  local choice = { file = file, is_pinned = pinned ~= nil }
+  local older = filter(good, function(other) return other ~= file and other.rank <= file.rank end)
+  choice.earlier = find(older, function(other) return other.series == file.series end) or older[1]
+  if pinned then return choice end
+  choice.bad = find(list_heads(files), function(head) return not head.is_good and head.rank > file.rank - night end)
+  add_alternatives(choice, good, heads)
+  return choice
+end
+
+local function order_loads(choices)
+  local whole, roles, loads = choices.cluster, choices.roles, list{}
+  whole, roles = whole and whole.file and whole, roles and roles.file and roles
+  for subject, choice in pairs(choices) do
+    local is_covered = whole and choice.file and not choice.is_pinned and
+      (whole.is_pinned or whole.file.time >= choice.file.time and not is_tiny_beside(whole.file, choice.file))
+    local is_too_new = is_covered and choice.file.time > whole.file.time
+    if choice.file and subject ~= "cluster" and not (is_too_new or subject == "roles" and is_covered) then
+      choice.order = is_covered and "fills" or "replaces"
+      table.insert(loads, choice == roles and 1 or #loads + 1, choice)
+    end
+  end
+  if whole then table.insert(loads, 1, whole) end
+  return loads
+end
+
+-- `pinned`: the path of a dump, or of a folder with dumps. → { loads, bad, ended }: lists of choices, and `newest` and `oldest`
+function lib.choose(files, before, pinned)
+  local function is_pinned(file) return pinned ~= nil and string.sub(file.path .. "/", 1, #pinned + 1) == pinned .. "/" end
+  local groups = {}
+  for _, file in ipairs(files) do
+    if file.time < (before or math.huge) then
+      groups[file.subject] = groups[file.subject] or list{}
+      table.insert(groups[file.subject], file)
+    end
+  end
+  local choices = map(groups, function(group) return choose_for_subject(group, is_pinned) end)
+  local newest = find(sorted(map(filter(values(choices), "file"), "file"), function(file) return -file.rank end), has_data)
+  if not newest then return { loads = list{}, ended = list{}, bad = filter(values(choices), "bad") } end
+  -- Old roles are better than none.
+  local function has_ended(choice, subject)
+    return subject ~= "roles" and not choice.is_pinned and (choice.bad or choice.file).time < newest.time - lib.longest_pause
+  end
+  local running = filter(choices, function(choice, subject) return not has_ended(choice, subject) end)
+  local loads = order_loads(running)
+  local with_data = sorted(filter(map(loads, "file"), has_data), "time")
+  return { loads = loads, bad = filter(values(running), "bad"), oldest = with_data[1],
+           newest = with_data[#with_data], ended = filter(values(filter(choices, has_ended)), "file"),
+           is_pinned = any(choices, "is_pinned") }
+end
+
+return lib

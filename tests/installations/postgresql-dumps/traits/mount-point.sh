@@ -1,0 +1,1 @@
+../../postgresql/traits/mount-point.sh

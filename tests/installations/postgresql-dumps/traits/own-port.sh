@@ -1,0 +1,1 @@
+../../postgresql/traits/own-port.sh

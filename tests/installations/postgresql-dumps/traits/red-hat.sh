@@ -1,0 +1,1 @@
+../../postgresql/traits/red-hat.sh

@@ -1,0 +1,1 @@
+../../postgresql/traits/root-folder.sh

@@ -1,0 +1,1 @@
+../../postgresql/traits/tablespace.sh

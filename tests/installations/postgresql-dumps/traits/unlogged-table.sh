@@ -1,0 +1,1 @@
+../../postgresql/traits/unlogged-table.sh

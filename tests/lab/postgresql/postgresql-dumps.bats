@@ -1,0 +1,185 @@
+#!/usr/bin/env bats
+# shellcheck disable=SC2154,SC2016,SC2034
+# The test and the restore of dumps on real servers.
+
+bats_require_minimum_version 1.5.0
+load ../scenario
+load ../hosts
+load ../journey
+load ../crash
+load ../primary
+load postgresql
+load backups
+
+# dump FILE COMMAND: root writes the file, with mode 600.
+dump() {
+	on node1 "cd /; umask 077; mkdir -p /srv/dumps; runuser -u postgres -- env PATH=$bin:/usr/bin sh >/srv/dumps/$1" <<<"$2"
+}
+day() { date -d "$1 days ago" +%F; }
+in_shop() { sql "$1" "\\c ${3:-shop}"$'\n'"$2"; }
+create_shop() {
+	sql node1 "create user shop password 'first-secret'; create database shop owner shop; alter database shop set work_mem = '5MB'"
+	in_shop node1 "set role shop; create table orders as select id, 'private-row' as note from generate_series(1, 5000) as id;
+		alter table orders add primary key (id); analyze orders"
+}
+use_dumps() { use_site "dumps: /srv/dumps${1:+, $1}"; }
+use_all_members() {
+	write_site 'postgresql: { system: postgresql, members: "${{ site.groups.hosts }}", confirm: 1s, with: { dumps: /srv/dumps } }'
+}
+ends() { type_in "quorate $2"; exits "$screen" "$1" && names "$screen" "${@:3}"; }
+leaves_nothing() { same '' on "$1" "find /var/lib/postgresql /srv /tmp -name '*quorate-sid[e]*'; pgrep -f 'quorate-sid[e]'"; }
+tests() { ends "$1" 'run postgresql/test-restore' "${@:2}" && leaves_nothing node1; }
+keeps_secrets() { ! cat "$QUORATE_LAB"/journal.db* | grep -aoE 'private-row|first-secret|SCRAM-SHA-256\$'; }
+
+# bats test_tags=medium
+@test "dumps are tested, and replace the data of a primary and its replicas" {
+	use_all_members
+	each 'install -d -o postgres /srv/fast'
+	create_shop
+	sql node1 "create tablespace fast owner shop location '/srv/fast'"
+	in_shop node1 'alter table orders set tablespace fast'
+	dump "shop_backup_$(day 0).sql.gz" 'pg_dump shop | gzip'
+	dump "postgres_$(day 0).dump" 'pg_dump -Fc postgres'
+	tests 0 'shop (5000 rows)' 'No dump has the role'
+	ends 0 'check --live' 'restore test passed' 'all dumps are on the members'
+	in_shop node1 'delete from orders where id > 10'
+	sql node1 'create database later'
+	ends 5 'run postgresql/restore' 'No dump has the database later'
+	type_in "$(said "$screen" | tr -s ' \n' ' ' | grep -oP 'under a new name: \K.*?-f -' | sed 's/DATABASE/shop/g' |
+		{ read -r line; printf '%q on node1 %q' "$lab" "cd /; $line"; })"
+	same 5000 in_shop node1 'select count(*) from orders' shop_restored
+	ends 0 'resume last --done doubt --discard node1,node2,node3 --yes' 'Dumps have no settings'
+	until_ 30 led_by node1
+	until_ 30 same '5000|fast|5MB' in_shop node3 "select count(*), min(tablespace), current_setting('work_mem')
+		from orders, pg_tables where tablename = 'orders'"
+	same /srv/fast sql node1 "select pg_tablespace_location(oid) from pg_tablespace where spcowner = 'shop'::regrole"
+	same shop on node1 "PGPASSWORD=first-secret $bin/psql -XAt -h 127.0.0.1 -U shop -c 'select current_user'"
+	same '2|1MB' sql node1 "select timeline_id, current_setting('wal_segment_size') from pg_control_checkpoint()"
+	same 10 as_postgres node1 "sh $data.before-*/quorate-read psql -XAt shop -c 'select count(*) from orders'"
+	leaves_nothing node1
+	ends 0 diagnose
+	keeps_secrets
+}
+
+@test "each format and compression loads, and fails if it is cut" {
+	use_dumps 'restore_check: "select count(*) = 5000 from orders", restore_database: shop'
+	create_shop
+	while read -ru 4 command; do
+		on node1 'rm -rf /srv/dumps'
+		dump backup.data "$command"
+		tests 0 'restore_check is true'
+		on node1 'truncate -s $(($(stat -c %s /srv/dumps/backup.data) * 9 / 10)) /srv/dumps/backup.data'
+		type_in 'quorate run postgresql/test-restore'
+		exits "$screen" 1 || exits "$screen" 4
+	done 4<<-'END'
+		pg_dump -Ft shop | zstd
+		pg_dump -Fc shop
+		pg_dump --inserts --clean shop | xz
+		pg_dumpall --clean | lz4
+		pg_dumpall | sed 's/$/\r/' | bzip2 -1
+	END
+	dump backup.data 'pg_dump -Ft shop | gzip | head -c -8; printf 12345678'
+	tests 1 'crc error'
+	on node1 'rm -r /srv/dumps/*'
+	as_postgres node1 "$bin/pg_dump -Fd -f /tmp/folder shop"
+	on node1 'cp -r /tmp/folder /srv/dumps/; chmod -R go= /srv/dumps'
+	tests 0 'restore_check is true'
+	on node1 'truncate -s 2000 /srv/dumps/folder/*.dat.gz'
+	tests 1 'is not complete'
+	keeps_secrets
+}
+
+insert_before_rows() {
+	on node1 "cat >/tmp/lines; sed -i -e '/^.\(un\)\?restrict/d' -e '/^COPY /{ e cat /tmp/lines' -e '}' /srv/dumps/shop.sql"
+}
+
+@test "a dump reaches neither production, nor the network, nor another file" {
+	use_dumps
+	create_shop
+	socket=$(sql node1 'show unix_socket_directories' | cut -d , -f 1)
+	postmaster=$(on node1 "head -n 1 $data/postmaster.pid")
+	attack="touch /tmp/reached $data/reached /proc/$postmaster/cwd/reached $data.quorate-side-restore/reached;"
+	attack+=" kill -INT $postmaster; $bin/psql -h $socket -c \"drop database shop\"; $bin/pg_isready -h 127.0.0.1 && exit;"
+	attack+=" ln -s /srv $data.quorate-side-restore/data/pg_tblspc/99999; (setsid sleep 4321 &)"
+	dump shop.sql 'pg_dump --create shop'
+	dump postgres.sql 'pg_dump postgres'
+	insert_before_rows <<-END
+		\\! $attack
+		copy (select) to program '$attack';
+		alter system set archive_command = 'touch /tmp/reached';
+	END
+	ends 1 'run postgresql/restore --discard node1' 'has created the link'
+	same '' on node1 "find /tmp /var/lib/postgresql -name reached"
+	same "$postmaster" on node1 "head -n 1 $data/postmaster.pid"
+	same '' on node1 "pgrep -f 'sleep 432[1]' || true"
+	printf '%s\n' "\\connect \"host=$socket dbname=shop\"" 'drop table public.orders;' | insert_before_rows
+	ends 1 'run postgresql/restore --discard node1' 'does not load to its end'
+	same 5000 in_shop node1 'select count(*) from orders'
+	leaves_nothing node1
+}
+
+@test "a dump that would fill the disk stops before, and a killed run leaves a copy that the next one replaces" {
+	use_dumps 'restore_folder: /srv/small/copies'
+	create_shop
+	on node1 'mkdir /srv/small; mount -t tmpfs -o size=200m none /srv/small; install -d -o postgres /srv/small/tables'
+	each 'install -d -o postgres /srv/small/tables'
+	sql node1 "create tablespace small location '/srv/small/tables'"
+	dump shop.sql 'pg_dump shop'
+	on node1 'mv /srv/dumps/shop.sql /tmp
+		awk "1; /^COPY / { for (n = 10000; n < 9e6; n++) print n \"\tx\" }" /tmp/shop.sql | gzip -1 >/srv/dumps/shop.gz'
+	tests 1 'MB left'
+	type_in "command quorate run postgresql/test-restore --yes >run.out 2>&1 &
+		until grep -q 'start.* side.load' run.out; do kill -0 \$! || exit; sleep 0.1; done; sleep 2; kill -9 \$!"
+	on node1 'rm /srv/dumps/shop.gz; mv /tmp/shop.sql /srv/dumps'
+	tests 0 'shop (5000 rows)'
+}
+
+@test "an error is named without its row, and only a person accepts it" {
+	use_dumps
+	create_shop
+	in_shop node1 "create extension unaccent; create extension postgres_fdw;
+		create function plain(text) returns text language sql immutable as 'select unaccent(\$1)';
+		create table names (name text, key text generated always as (plain(name)) stored); insert into names values ('é');
+		create server self foreign data wrapper postgres_fdw options (dbname 'shop'); create user mapping for postgres server self;
+		create foreign table remote (id int) server self options (table_name 'orders');
+		create materialized view mirror as table remote"
+	dump "shop-$(day 1).sql" 'pg_dump shop'
+	tests 0 'search_path = public' 'view public.mirror' 'No dump has the database postgres'
+	dump "shop-$(day 0).sql" "pg_dump shop | sed 's/^7\t/private-row\t/'"
+	tests 1 '22P02' 'COPY public.orders'
+	dump "shop-$(day 0).sql" true
+	tests 1 'is empty'
+	ends 4 'run postgresql/restore --discard node1' "backup=shop-$(day 1).sql"
+	dump "shop-$(day 0).sql" "pg_dump shop | sed 's/^CREATE EXTENSION IF NOT EXISTS postgres_fdw/CREATE EXTENSION absent/'"
+	ends 5 'run postgresql/restore --discard node1' 'extension'
+	ends 11 "$(said "$screen" | grep -oP 'quorate \Kresume \S+') --done doubt --discard node1 --yes" 'errors, the first'
+	same 5000 in_shop node1 'select count(*) from orders'
+	keeps_secrets
+}
+
+@test "repair restores an empty server, although the nightly job has dumped it since" {
+	use_dumps
+	create_shop
+	dump "all-$(day 2).sql.gz" 'pg_dumpall | gzip'
+	on node1 "systemctl stop $unit; pg_dropcluster $version main; cd /
+		pg_createcluster -p 5432 $version main -- --no-sync >/dev/null
+		[ $version -ge 15 ] || echo \"unix_socket_directories = '/var/run/postgresql, /tmp'\" >>$config/postgresql.conf
+		systemctl daemon-reload; systemctl start $unit"
+	dump "all-$(day 0).sql.gz" 'pg_dumpall | gzip'
+	ends 1 diagnose 'is a new installation'
+	ends 5 repair 'no table' before=
+	ends 0 "run postgresql/restore --input before=$(day 1)T12:00Z --discard node1"
+	same 5000 in_shop node1 'select count(*) from orders'
+	ends 0 diagnose
+}
+
+@test "restore_on tests the dumps that it has, and backups.days limits their age" {
+	use_dumps 'restore_on: node2'
+	create_shop
+	dump "all-$(day 3).sql" pg_dumpall
+	on node1 'tar -C /srv -c dumps && rm -r /srv/dumps' | on node2 'tar -C /srv -x'
+	tests 0 'shop (5000 rows)'
+	echo "backups: { folder: $QUORATE_LAB, days: 1 }" >>"$QUORATE_SITE"
+	tests 1 'the limit is 1 day'
+	leaves_nothing node2
+}

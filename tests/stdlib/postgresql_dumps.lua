@@ -1,0 +1,167 @@
+-- The choice among the dumps in a folder, and the judgement of their load.
+
+package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
+local H = require "harness"
+local E, test, same, list = H.env, H.test, H.same, H.env.list
+local postgresql = H.family("postgresql")
+local names, dumps, loaded = E.library "postgresql/dump_names", E.library "postgresql/dumps", E.library "postgresql/loaded"
+
+local function has(text, part) assert(text and text:find(part, 1, true), tostring(text) .. " lacks " .. part) end
+
+local day, now = 86400, 1799150400 -- 2027-01-05 12:00 UTC
+
+-- o: kind, days since its last change, bytes, database, created, zone, tables
+local function file(path, o)
+  o = o or {}
+  return table.concat({ "dump", path, math.floor(now - (o.days or 0.4) * day), o.zone or "+0000", o.bytes or 1000,
+                        o.kind or "plain", o.database or "", o.created or "", o.tables and "yes" or "" }, "\t")
+end
+
+local function read(...)
+  return postgresql.parse_backups(table.concat({ "now\t" .. now, "tool\tdumps", "dump_folder\t/d", ... }, "\n"))
+end
+
+-- → the loads as "DATABASE=PATH", or the refusal; and the plan. o: purpose, before, backup, databases, checked
+local function choose(o, ...)
+  local plan = { purpose = o.purpose or "restore", target = postgresql.parse_target(o.before) }
+  local env, refusal = dumps.fill_plan(plan, read(...), { restore_database = o.checked }, o, list(o.databases or {}))
+  return refusal or (env.LOADS:gsub("%a+\t([^\t]*)\t(%a+)\t", function(name, order)
+    return name .. (order == "fills" and "?" or "=")
+  end):gsub("\n", " ")), plan
+end
+
+test("the paths of the usual tools give their series and their database", function()
+  for path, wanted in pairs {
+    ["daily/shop/shop_2027-01-05_02h00m.Tuesday.sql.gz"] = "daily/shop/shop_*.*.sql.gz shop",
+    ["weekly/shop/shop_week.01.2027-01-02_02h00m.sql.gz"] = "weekly/shop/shop_*.*.sql.gz shop",
+    ["2027-01-05T020000Z.dump/shop.dump"] = "*.dump/shop.dump shop",
+    ["shop2_2027-01-05T02:00:00+01:00.sql"] = "shop2_*.sql shop2",
+    ["weekly/shop-202701.sql.gz"] = "weekly/shop-*.sql.gz shop", ["shop/1799112000.sql"] = "shop/*.sql shop",
+    ["2027/01/05/example.com.sql.zst"] = "*/example.com.sql.zst example.com", ["shop.sql.2.gz"] = "shop.sql.*.gz shop",
+    ["backup_app_db_05-01-2027_02_00_00.sql"] = "backup_app_db_*.sql app_db", ["shop-Mon.sql"] = "shop-*.sql shop",
+    ["postgres-20270105020000.sql"] = "postgres-*.sql postgres", ["sales_2024.sql"] = "sales_2024.sql sales_2024",
+    ["shop.pg"] = "shop.pg shop",
+  } do
+    local series = names.read_path(path)
+    same(wanted, series .. " " .. names.name_database(path, series, list{}))
+  end
+end)
+
+test("the databases of the server and restore_database name a file, but not one of a similar database", function()
+  same("shop=shop_db.sql", (choose({ databases = { "shop", "wiki" } }, file "shop_db.sql")))
+  same("shop=backup.sql", (choose({ databases = { "postgres", "shop" } }, file "backup.sql")))
+  same("shop=pg_dump.sql", (choose({ checked = "shop" }, file "pg_dump.sql")))
+  same("backup=backup.sql", (choose({ databases = { "shop", "wiki" } }, file "backup.sql")))
+  same("shop_test=shop_test.sql", (choose({ databases = { "shop" } }, file "shop_test.sql")))
+  same("sun=sun-20270105.sql", (choose({ databases = { "shop", "sun" } }, file "sun-20270105.sql")))
+end)
+
+test("the time in an archive or a path counts before that of a copied file", function()
+  same("a=a-2027-01-05.sql", (choose({}, file("a-2027-01-05.sql", { days = 0.1 }), file("a-2027-01-04.sql", { days = 0 }))))
+  same("a=x", (choose({}, file("x", { kind = "archive", database = "a", created = "2027-01-05 02:00:00", days = 0.1 }),
+                      file("y", { kind = "archive", database = "a", created = "2027-01-04 02:00:00", days = 0 }))))
+  same("a=a-01-05-2027.sql", (choose({}, file("a-01-05-2027.sql", { days = -2 }), file("a-12-31-2026.sql", { days = -2 }))))
+  same("a=a-20270104.sql", (choose({}, file("a-20270104.sql", { days = 1.4 }), file("weekly/a-202652.sql", { days = 0 }))))
+  same("a=a.sql", (choose({}, file("a-20240101.sql", { days = 1100 }), file "a.sql")))
+end)
+
+test("`before` uses the zone of the machine", function()
+  local files = { file("a_20270105_0200.sql", { zone = "+0200" }), file("a_20270104_0200.sql", { zone = "+0200", days = 1.4 }) }
+  same("a=a_20270105_0200.sql", (choose({ before = "2027-01-05 00:30Z" }, table.unpack(files))))
+  same("a=a_20270104_0200.sql", (choose({ before = "2027-01-04 23:30Z" }, table.unpack(files))))
+  has(choose({ before = "2027-01-01 00:00Z" }, table.unpack(files)), "No dump is older")
+  has(choose({ before = "0/1000" }, table.unpack(files)), "neither an LSN")
+end)
+
+test("a newer empty or foreign file fails the test, and a restore names the night before", function()
+  for _, kind in ipairs { "empty", "other", "needs zstd" } do
+    local files = { file("a-20270105.sql", { kind = kind }), file("a-20270104.sql", { days = 1.4 }), file "b-20270105.sql" }
+    local refusal, plan = choose({}, table.unpack(files))
+    has(refusal, "/d/a-20270105.sql")
+    same("a-20270104.sql", plan.earlier.inputs.backup)
+    same("a=a-20270104.sql b=b-20270105.sql", (choose({ backup = "/d/a-20270104.sql" }, table.unpack(files))))
+    has(select(2, choose({ purpose = "test" }, table.unpack(files))).dumps.faults[1], "a-20270105.sql")
+  end
+  same("a=a-20270105.sql", (choose({}, file "a-20270105.sql", file("a-20270105.log", { kind = "empty", days = 0 }),
+    file("blog.sql", { kind = "other" }), file("a-20270106.sql", { kind = "open", days = 0 }))))
+end)
+
+test("a series that has ended is skipped and named, unless it has the roles or a person names it", function()
+  local files = { file "a-20270105.sql", file("old-20261201.sql", { days = 35 }),
+                  file("roles.sql", { kind = "roles", days = 35 }) }
+  local loads, plan = choose({}, table.unpack(files))
+  same("-=roles.sql a=a-20270105.sql", loads)
+  has(plan.dumps.doubts[1], "backup=old-20261201.sql")
+  has(choose({ backup = "old-20261201.sql" }, table.unpack(files)), "old=old-20261201.sql")
+end)
+
+test("a dump of the cluster has the older databases and roles, and a newer dump replaces one of them", function()
+  local files = { file("all.sql", { kind = "cluster", days = 2 }), file "a.sql", file("b.sql", { days = 3 }),
+                  file("roles.sql", { kind = "roles", days = 3 }) }
+  same("-=all.sql a=a.sql b?b.sql", (choose({}, table.unpack(files))))
+  same("-=all.sql b?b.sql", (choose({ backup = "all.sql" }, table.unpack(files))))
+end)
+
+test("a small dump of the same night is left out, and one that has shrunk is a doubt", function()
+  local schema = file("schema/a.sql", { days = 0.3, bytes = 50 })
+  same("a=a.sql", (choose({}, file "a.sql", schema)))
+  local function doubt(...) return select(2, choose({}, ...)).dumps.doubts[1] end
+  has(doubt(file("a-20270105.sql", { bytes = 50 }), file("a-20270104.sql", { days = 1.4 })), "tenth")
+  has(doubt(file("a-Mon.sql", { days = 0, bytes = 990 }), file("a-Tue.sql", { days = 0 })), "can be older")
+end)
+
+test("a dump of the schema hides neither the data nor an empty file", function()
+  local schema, data = file("schema/a-20270105.sql", { bytes = 50, days = 0.3 }), file("data/a-20270104.sql", { days = 1.4 })
+  local _, plan = choose({}, schema, data, file("data/a-20270105.sql", { kind = "empty" }))
+  same("data/a-20270104.sql", plan.earlier.inputs.backup)
+  has(select(2, choose({}, schema, file("data/a-20270102.sql", { days = 3.4 }))).dumps.doubts[1], "backup=data/a-20270102.sql")
+  same("-=all.sql a=a.sql", (choose({}, file "a.sql", file("all.sql", { kind = "cluster", bytes = 50, days = 0.3 }))))
+end)
+
+test("a second job, old roles and a name that only the server knows are doubts, and the series of one job are none", function()
+  local function doubt(o, ...) return select(2, choose(o, ...)).dumps.doubts[1] end
+  has(doubt({}, file "15-main/20270105/a.sql", file("15-test/20270105/a.sql", { days = 0.39 })), "backup=15-main/")
+  same(nil, doubt({}, file "daily/a/a_2027-01-05.Tuesday.sql.gz", file "monthly/a/a_2027-01-05.January.a.sql.gz",
+                  file "a-20270105.dump"))
+  has(doubt({}, file "a.sql", file("roles.sql", { kind = "roles", days = 700 })), "of the roles is of 2025")
+  has(doubt({ purpose = "test", databases = { "shop" } }, file "backup.sql"), "would become the database backup")
+  same(nil, doubt({ purpose = "test", databases = { "shop" }, checked = "shop" }, file "backup.sql"))
+  same("-=roles.sql a=a.sql", (choose({}, file("a.sql", { days = 9 }), file("roles.sql", { kind = "roles" }))))
+end)
+
+test("an empty server lacks the tables of its dumps, unless it has lost them on purpose", function()
+  local function judge(installed, ...)
+    return postgresql.judge_backups(read("empty\tyes", "system\t" .. (installed << 32), ...))
+  end
+  local full, empty = file("all-20270103.sql", { kind = "cluster", tables = true, days = 2.4 }),
+    file("all-20270105.sql", { kind = "cluster" })
+  assert(judge(now - 9 * day, full).restores.empty_database)
+  assert(judge(now - day, full, empty).restores.empty_database)
+  same(nil, judge(now - 9 * day, full, empty).restores.empty_database)
+  local refusal, plan = choose({}, "empty\tyes", full, empty)
+  has(refusal, "no table")
+  same("-=all-20270103.sql", (choose({ before = plan.earlier.inputs.before }, "empty\tyes", full, empty)))
+end)
+
+test("a database with a tenth of its rows fails, and one without a dump warns, unless no other has one", function()
+  local function judge(copied, present)
+    local function objects(rows)
+      return { rows = list(rows), databases = E.map(list(rows), function(row) return row:match "%S+$" end) }
+    end
+    local _, plan = choose({ purpose = "test" }, file "a.sql")
+    plan.size, plan.age = "1 kB", "1 s"
+    local report = objects(copied)
+    report.seconds = 1
+    local result = loaded.judge(plan, report, objects(present))
+    return #result.faults .. " " .. #result.doubts
+  end
+  same("0 0", judge({ "2 100 0 a", "0 0 0 postgres" }, { "2 1000 0 a", "0 0 0 postgres" }))
+  same("1 0", judge({ "2 99 0 a" }, { "2 1000 0 a" }))
+  same("0 0", judge({ "2 0 0 a" }, { "2 9 0 a" }))
+  same("0 1", judge({ "2 900 0 a" }, { "2 1000 2 a" }))
+  same("0 1", judge({ "1 900 0 a" }, { "2 1000 0 a" }))
+  same("0 1", judge({ "2 900 0 a" }, { "2 1000 0 a", "1 5 0 b" }))
+  same("1 0", judge({ "2 900 0 backup" }, { "2 1000 0 a" }))
+end)
+
+H.run()
