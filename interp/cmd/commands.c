@@ -175,8 +175,7 @@ const struct option_info option_infos[] = {
     {"inventory", 0, "FILE", OPT_FROM, KIND_TEXT, offsetof(struct options, inventory),
      "for 'new site': take the machines from the output of ansible-inventory --list. '-' is standard input"},
     {"example", 0, "NAME", OPT_FROM, KIND_TEXT, offsetof(struct options, example),
-     "for 'new site DIR': write a site for the shipped system app, etcd, postgresql or redis. rolling-restart is a site with its "
-     "own runbook and tests"},
+     "for 'new site DIR': copy an example site. Each shipped system has one with its name, and quorate doc cluster lists all"},
     {"update", 0, NULL, OPT_FROM | OPT_COVERAGE, KIND_FLAG, offsetof(struct options, update),
      "for 'new site': add the machines and applications that the site file lacks, and keep all else. For 'test': write the "
      "transcript NAME.test.out beside each test file"},

@@ -1,5 +1,6 @@
 #include "cmd/cmd.h"
 
+#include "cmd/new/example.h"
 #include "ui/terminal/out.h"
 
 #include <ctype.h>
@@ -47,7 +48,8 @@ static void add_main_page(struct arena *a, struct buf *b) {
     add_line(b, "", "quorate diagnose --site FILE");
     buf_adds(b, ".EE\n.RE\n.PP\nIf you have no site file, copy an example, or ask a Docker engine for its machines.\n"
                 ".PP\n.RS\n.EX\n");
-    add_line(b, "", "quorate new site DIR --example postgresql|redis|etcd|app\nquorate new site --from ssh://root@MANAGER");
+    add_line(b, "", arena_printf(a, "quorate new site DIR --example %s", example_choices(a)));
+    add_line(b, "", "quorate new site --from ssh://root@MANAGER");
     buf_adds(b, ".EE\n.RE\n.SH COMMANDS\n");
     for (enum command_group group = 0; group < command_groups; group++) {
         add_line(b, ".SS ", command_group_titles[group]);

@@ -85,7 +85,9 @@ const struct val *step_losses(struct arena *a, const struct step *st, const stru
 
 const char *later_loss_text(const struct val *outputs, const char *otherwise) {
     const char *text = val_get_str(outputs, "later_loss", "");
-    return *text && !is_masked(val_get(outputs, "later_loss")) ? text : otherwise;
+    if (!*text || !strcmp(text, REHEARSED_PREFIX "later_loss") || is_masked(val_get(outputs, "later_loss")))
+        return otherwise;
+    return text;
 }
 
 /* ---- in a plan ---- */

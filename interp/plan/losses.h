@@ -21,7 +21,9 @@ void losses_mark_restored(struct arena *a, struct val *restored, const struct va
 const char *losses_remaining(struct arena *a, const struct val *losses, const char *all, const struct val *restored,
                              int64_t position);
 
-/* Returns the output `later_loss` of a step that has only accepted a loss, or `otherwise` if it is missing or has a secret. */
+/* In a rehearsal, an output that no effect predicts has this prefix and its name as its value. */
+#define REHEARSED_PREFIX "rehearsed-"
+/* Returns the output `later_loss` of a step that has only accepted a loss, or `otherwise` if it is unknown or has a secret. */
 const char *later_loss_text(const struct val *outputs, const char *otherwise);
 
 /* Whether a step that can run without a failure destroys or discards something, or is a point of no return. */

@@ -35,6 +35,7 @@ struct question {
     const struct site *site; /* for an attestation: the answer may also name other nodes of this site. Can be NULL */
     bool fact;            /* the question asks for a fact, not for an approval. --yes never answers this kind of question */
     bool manual;          /* for a fact: the question is whether a person has done the work of a manual step */
+    bool is_decision;     /* with `manual`: the step needs no work, only the person's consent */
     bool prompt;          /* the question asks for a value. With a yes, `how` is the line that the operator has typed */
     const char *choices;  /* for a value: the sentence that asks for it, or NULL */
     bool secret;          /* for a value: the terminal must not show what the operator types */

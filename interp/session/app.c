@@ -168,6 +168,24 @@ static bool open_library(struct app *c, bool ok) {
            (!has_layers || load_clusters(c)) && check_cluster_option(c);
 }
 
+static bool world_load(struct app *c) {
+    if (!world_resolve_name(c))
+        return false;
+    const char *name = c->opt.world;
+    const struct source *src = NULL;
+    const char *embedded = world_library_file(c);
+    if (embedded) {
+        src = files_read(c->files, embedded, c->err);
+        if (!src)
+            return false;
+    } else if (!file_read(c->arena, name, NULL, max_world, &src, c->err)) {
+        if (access(name, F_OK) != 0)
+            diag_hint(c->err, c->err->last, "to list the world files of the library: quorate doc worlds");
+        return false;
+    }
+    return world_parse(c->arena, src, &c->world, c->err);
+}
+
 bool app_language(struct app *c) {
     static const char *const no_prefix[] = {"", NULL};
     if (!open_site(c))
@@ -182,6 +200,8 @@ bool app_language(struct app *c) {
     ok = add_site_folders(c) && ok;
     ok = ok && rev_is_used(c);
     files_add_embedded(c->files, embedded_files);
+    if (ok && c->opt.world)
+        ok = (c->world || world_load(c)) && world_adopt_clusters(c);
     return open_library(c, ok);
 }
 
@@ -191,24 +211,6 @@ bool app_library(struct app *c) {
 }
 
 /* ---- the cluster ---- */
-
-static bool world_load(struct app *c) {
-    if (!world_resolve_name(c))
-        return false;
-    const char *name = c->opt.world;
-    const struct source *src = NULL;
-    const char *embedded = arena_printf(c->arena, "runbooks/%s", strncmp(name, "runbooks/", 9) ? name : name + 9);
-    if (strcmp(name, "-") && access(name, F_OK) != 0 && files_has(c->files, embedded)) {
-        src = files_read(c->files, embedded, c->err);
-        if (!src)
-            return false;
-    } else if (!file_read(c->arena, name, NULL, max_world, &src, c->err)) {
-        if (access(name, F_OK) != 0)
-            diag_hint(c->err, c->err->last, "to list the world files of the library: quorate doc worlds");
-        return false;
-    }
-    return world_parse(c->arena, src, &c->world, c->err);
-}
 
 static const struct val *nodes_with_shells(struct app *c) {
     const struct val *nodes = site_nodes_val(c->site, c->arena);
@@ -235,6 +237,8 @@ static const struct val *describe_site(struct app *c) {
         val_map_set(c->arena, all, s->name, one);
     }
     const struct val *site = val_map_with(c->arena, c->site_val, "clusters", all);
+    if (!c->site->src)
+        site = val_map_with(c->arena, site, "lacks_file", val_bool(c->arena, true));
     return c->site->backups ? val_map_with(c->arena, site, "backups", c->site->backups) : site;
 }
 
@@ -297,8 +301,6 @@ static void continue_watches(struct app *c) {
 }
 
 bool app_world(struct app *c, bool may_change) {
-    if (c->opt.world && !(c->round && c->world) && !world_load(c))
-        return false;
     if (c->opt.world)
         c->site = world_site(c->arena, c->world, c->site); /* replace the real site, so that a command with --world cannot send requests to the real engines */
     else if (!c->site)

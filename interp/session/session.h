@@ -189,10 +189,18 @@ struct site *world_site(struct arena *a, const struct val *world, const struct s
 const struct val *site_seen(struct arena *a, const struct site *s, const struct val *nodes);
 const struct val *run_seen(struct arena *a, const struct val *attested, bool rehearsal);
 
+/* ---- world_clusters.c ---- */
+
+/* If the site has none of the clusters of c->world, replaces c->site by a site with a cluster for each part of the state that has
+ * the name of a system. Call it before the site is read. */
+bool world_adopt_clusters(struct app *c);
+
 /* ---- world_name.c ---- */
 
 /* Adds a missing folder or ending to c->opt.world. Returns false with an error in c->err if the name fits several world files. */
 bool world_resolve_name(struct app *c);
+/* The name of c->opt.world among the files of the library, or NULL if it is another file. */
+const char *world_library_file(struct app *c);
 
 /* ---- journal.c ---- */
 

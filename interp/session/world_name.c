@@ -50,3 +50,9 @@ bool world_resolve_name(struct app *c) {
     c->opt.world = fitting ? fitting : n ? found[0] : name;
     return true;
 }
+
+const char *world_library_file(struct app *c) {
+    const char *name = c->opt.world;
+    const char *file = strncmp(name, folder, strlen(folder)) ? arena_printf(c->arena, "%s%s", folder, name) : name;
+    return strcmp(name, "-") && access(name, F_OK) != 0 && files_has(c->files, file) ? file : NULL;
+}

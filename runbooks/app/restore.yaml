@@ -125,6 +125,7 @@ steps:
         script: scripts/fetch-share.sh
 
       - id: prepare
+        title: Check ports and mounts, and create missing networks and volumes
         note: ${{ concat(vars.backup.notes or list{}, vars.plan.notes) }}
         uses: app.prepare
         with:

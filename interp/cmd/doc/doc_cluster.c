@@ -1,5 +1,6 @@
 #include "cmd/doc/doc.h"
 
+#include "cmd/new/example.h"
 #include "runbook/site/cluster_state.h"
 #include "ui/plan/screen.h"
 
@@ -57,7 +58,9 @@ void doc_cluster_keys(void) {
     doc_text("With `system`, a cluster needs only `members`. `quorate doc NAME` lists the settings and the runbooks of a system. "
              "Its runbooks read `cluster`, which is state.NAME with cluster.name and cluster.with. --cluster NAME chooses among "
              "several clusters. If `parse` gives `managed_by`, such as \"Sentinel\", quorate changes no roles.");
-    doc_text("To write a site: quorate new site DIR --example app|etcd|postgresql|redis");
+    struct arena *a = arena_new();
+    doc_text(arena_printf(a, "To write a site: quorate new site DIR --example %s", example_choices(a)));
+    arena_free(a);
     doc_example("example", "interp/cmd/doc/doc_cluster.yaml");
 }
 

@@ -91,7 +91,8 @@ void doc_world_keys(void) {
     doc_heading("each part of `state`");
     doc_text("A part has the keys that its probe returns. quorate doc PROBE lists them, and quorate doc clusters.members lists "
              "those of a cluster. A rehearsal changes the parts by the effects of its steps. Clusters, inputs and settings "
-             "come from the site file.");
+             "come from the site file. A cluster needs only `kind` and `members`. If the site has none of the world's clusters, a "
+             "part with the name of a system is a cluster of this system, so the world needs no site.");
     doc_example("example, for the site in `quorate doc cluster`", "interp/cmd/doc/doc_world.yaml");
 }
 

@@ -8,11 +8,3 @@ state:
     members:
       db1: { role: down, why: connection refused }
       db2: { role: alone, position: 420 }
-    best: db2
-    leading: []
-    following: []
-    alone: [db2]
-    down: [db1]
-    unknown: []
-    fenced: []
-    faulty: []

@@ -20,6 +20,14 @@ static const struct val *list_examples(struct arena *a) {
     return all;
 }
 
+const char *example_choices(struct arena *a) {
+    const struct val *all = list_examples(a);
+    const char *text = "";
+    for (size_t i = 0; i < val_len(all); i++)
+        text = arena_printf(a, "%s%s%s", text, i ? "|" : "", all->map.pairs[i].key);
+    return text;
+}
+
 static bool check_name(struct app *c) {
     const struct val *all = list_examples(c->arena);
     if (val_get(all, c->opt.example))

@@ -139,8 +139,6 @@ static void keep_look(struct repair *r, struct app *c, struct diagnosis *d) {
     r->full = is_told ? "" : repair_render(r, c, d, DIAGNOSIS_FULL);
     r->seen = val_detach(r->arena, seen);
     r->has_next = false;
-    if (c->world && !r->world) /* standard input cannot be read again */
-        r->world = val_detach(r->arena, c->world);
 }
 
 /* focus: see struct diagnosis. */
@@ -334,6 +332,7 @@ int cmd_repair(struct app *c) {
     secrets_keep(c);
     if (!app_language(c))
         return app_report(c);
+    r.world = c->world; /* standard input cannot be read again */
     c->loader.cluster = NULL;
     if (!repair_read_options(&r))
         return app_report(c);

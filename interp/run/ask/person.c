@@ -109,6 +109,11 @@ static void answered(void *ud, bool yes, const char *how) {
     add_pending(l->x, h);
 }
 
+/* The manual steps of the shipped runbooks only ask for consent. A step of a site can also be work. */
+static bool is_decision(const struct step *st) {
+    return !st->prompt && st->in->is_shipped;
+}
+
 static void ask_go(struct live *l, void *arg) {
     (void)arg;
     const bool is_prompt = l->item->fan->step->prompt != NULL;
@@ -116,6 +121,7 @@ static void ask_go(struct live *l, void *arg) {
     if (accepted)
         text = arena_printf(l->x->arena, "%s%s%s", text, *text && text[strlen(text) - 1] == '\n' ? "" : "\n", accepted);
     const struct question q = {.path = l->item->path, .text = text, .fact = true, .manual = !is_prompt,
+                               .is_decision = is_decision(l->item->fan->step),
                                .prompt = is_prompt, .secret = l->item->fan->step->secret};
     l->x->spec->asker->ask(l->x->spec->asker, &q, answered, l);
 }
@@ -159,8 +165,10 @@ const char *person_refusal(struct live *l) {
     if (it->fan->step->prompt)
         return arena_printf(a, "the step needs a value (%s). Resume the run with --answer %s=%s", it->message,
                             arena_shell_word(a, it->path), it->fan->step->secret ? "@FILE" : "VALUE");
-    return arena_printf(a, "a person must do this step (%s). When it is done, resume the run with --done %s",
-        strcmp(it->message, ANSWER_NO) ? it->message : "you answered no", arena_shell_word(a, it->path));
+    const char *why = strcmp(it->message, ANSWER_NO) ? it->message : "you answered no", *path = arena_shell_word(a, it->path);
+    if (is_decision(it->fan->step))
+        return arena_printf(a, "a person must confirm this (%s). To confirm it, resume the run with --done %s", why, path);
+    return arena_printf(a, "a person must do this step (%s). When it is done or agreed, resume the run with --done %s", why, path);
 }
 
 const struct val *person_outputs(struct arena *a, const struct item *it) {

@@ -1,6 +1,7 @@
 #include "run/runner.h"
 
 #include "base/map.h"
+#include "plan/losses.h"
 #include "plan/plan.h"
 #include "run/simulated/mock.h"
 #include "run/simulated/mock_readings.h"
@@ -126,7 +127,7 @@ static const struct val *outputs_of(struct arena *a, const struct def *d, const 
         const char *name = declared->map.pairs[i].key;
         const struct val *v = val_get(predicted, name);
         const bool is_boolean = !strcmp(val_get_str(declared->map.pairs[i].val, "type", ""), "boolean");
-        val_map_set(a, out, name, v ? v : is_boolean ? val_bool(a, true) : val_printf(a, "rehearsed-%s", name));
+        val_map_set(a, out, name, v ? v : is_boolean ? val_bool(a, true) : val_printf(a, REHEARSED_PREFIX "%s", name));
     }
     return out;
 }

@@ -354,6 +354,8 @@ const struct val *cluster_refresh(const struct site_cluster *c, const struct val
     for (size_t i = 0; val_is(observed, VAL_MAP) && i < sizeof from_site / sizeof *from_site; i++)
         if (val_get(c->description, from_site[i]))
             observed = val_map_with(a, observed, from_site[i], val_bool(a, true));
+    if (val_is(observed, VAL_MAP) && !val_get(observed, "runbooks"))
+        observed = val_map_with(a, observed, "runbooks", val_get(c->description, "runbooks"));
     const struct val *v = cluster_call(c, "refresh", observed, earlier && !val_unobserved_why(earlier) ? earlier : NULL, a,
                                        errors);
     const char *why = errors->first ? errors->first->message : "nil";

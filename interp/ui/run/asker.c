@@ -357,8 +357,10 @@ static void put_question(struct asking *k) {
         buf_printf(&b, "%s: %s: ", k->q.path, k->q.choices);
     } else if (k->q.prompt) {
         buf_printf(&b, "%s: type the value%s, or nothing to pause the run: ", k->q.path, k->q.secret ? " (it stays hidden)" : "");
+    } else if (k->q.is_decision) {
+        buf_printf(&b, "%s: type yes to confirm this, or press Enter to pause the run: ", k->q.path);
     } else if (k->q.manual) {
-        buf_printf(&b, "%s: type yes when this is done, or press Enter to pause the run: ", k->q.path);
+        buf_printf(&b, "%s: type yes when this is done or agreed, or press Enter to pause the run: ", k->q.path);
     } else if (k->q.action) {
         buf_printf(&b, "%s: make sure that this step is not still running. Type yes if the step is complete, "
                        "no if the step did nothing%s, or press Enter to stop: ",

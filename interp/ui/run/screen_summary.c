@@ -195,6 +195,11 @@ const struct val *kept_texts(struct arena *a, const struct run *r) {
         for (size_t m = 0; m < 2; m++)
             for (size_t n = 0; n < val_len(maps[m]); n++)
                 val_map_set(a, names, maps[m]->map.pairs[n].key, maps[m]->map.pairs[n].val);
+        for (size_t n = 0; n < val_len(it->outputs); n++) {
+            const char *name = it->outputs->map.pairs[n].key;
+            if (!strcmp(val_get_str(it->outputs, name, ""), arena_printf(a, REHEARSED_PREFIX "%s", name)))
+                val_map_set_text(a, names, name, "<path>");
+        }
         if (!names_missing_output(a, text, d, names))
             val_list_add(a, texts, val_str(a, text_with(a, text, redacted(a, names))));
     }

@@ -45,7 +45,7 @@ return action {
   changes  = { "swarm" },
   targets  = { "name", "node_id" },
   destroys = "the node's record with its labels",
-  losses   = { { text = "the record of ${name|node_id}" },
+  losses   = { { text = "the node ID of ${name|node_id}" },
                { text = "its labels", id = "swarm.labels ${name}", from = "labels" } },
   on_unknown = "check",
   membership = "swarm",

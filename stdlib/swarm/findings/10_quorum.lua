@@ -176,6 +176,20 @@ findings.no_quorum = finding {
 -- In a large swarm, answers can exceed the engine's size limit for gRPC messages (https://github.com/moby/moby/issues/37941).
 local too_large = "The store of the swarm is too large, so the answers of this engine exceed its size limit. Do not force a new cluster. Upgrade the engines, or remove unused objects"
 
+-- Most people who get here are in the wrong folder, or have no swarm at all.
+local function without_site(found, state, now)
+  found.what = "quorate has no site file, and finds no swarm manager on this machine"
+  local way = "Go to the folder of your site.yaml, or name it with --site FILE. To write one, run quorate new site DIR with " ..
+    "--example NAME, or with --from ssh://USER@HOST for a machine with Docker. If this machine was a swarm manager"
+  if not any(state.swarm.engines, "answers") then
+    found.advice = way .. ", start Docker"
+    return list{ found }
+  end
+  with_restore(found, state, now)
+  found.advice = way .. (found.advice and ": " .. found.advice or ", read the log of Docker")
+  return list{ found }
+end
+
 findings.quorum_unknown = finding {
   summary = "quorate cannot find out whether the swarm has its quorum",
   causes = {
@@ -197,6 +211,8 @@ findings.quorum_unknown = finding {
       found.advice = leaderless.access_advice(refusing)
     elseif any(s.engines, is_broken) then
       return nil -- swarm.engine_error and swarm.locked report broken engines
+    elseif leaderless.has_no_manager(s) and s.lacks_site then
+      return without_site(found, state, now)
     elseif leaderless.has_no_manager(s) then
       return with_restore(found, state, now)
     else

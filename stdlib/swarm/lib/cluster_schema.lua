@@ -117,6 +117,7 @@ return { type = "map", keys = {
   leaders = map_of({ name = text("name of the leader in the site"), named_by = { type = "list", of = text("name in the site") } },
     "each leader that an engine names, by ID"),
   split = flag("engines with the same cluster ID name different leaders"),
+  lacks_site = evidence(flag("quorate has no site file, so it has asked only the engine that the docker client would use")),
   clones = { type = "map", of = { type = "list", of = text("name in the site") }, description = "different engines with the same node ID, by node ID" },
   engines = map_of({
     answers = flag("whether the engine reported its state"), why = evidence(text("why the engine did not report its state")),

@@ -274,7 +274,7 @@ local function run(ctx)
   local leader = found.held == true and choose_leader(found.leaders) or nil
   local main = leader and found.leaders[leader]
   local s = { cluster = { autolock = "unknown" }, engines = engines, leaders = {}, split = false, nodes = {}, services = {},
-              clones = read_clones(ctx, engines) }
+              clones = read_clones(ctx, engines), lacks_site = ctx.site.lacks_file }
   local names = read_names(ctx, engines)
   read_leaders(names, s, found.leaders, leader)
   if main then

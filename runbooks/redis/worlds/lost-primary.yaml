@@ -1,5 +1,5 @@
-# The example site for Redis. The primary cache1 has crashed, and cache3 has the most writes.
-world: redis
+# The primary cache1 has crashed, and does not start. Of the two replicas, cache3 has more writes.
+world: lost-primary
 nodes:
   cache1: { address: 10.0.0.31, groups: [redis] }
   cache2: { address: 10.0.0.32, groups: [redis] }
@@ -7,16 +7,7 @@ nodes:
 state:
   redis:
     kind: primary
-    has_history: true
     members:
       cache1: { role: down }
       cache2: { role: alone, position: 500, history: 8f3c }
       cache3: { role: alone, position: 700, history: 8f3c }
-    best: cache3
-    leading: []
-    following: []
-    alone: [cache2, cache3]
-    down: [cache1]
-    unknown: []
-    fenced: []
-    faulty: []

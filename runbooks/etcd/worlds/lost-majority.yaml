@@ -1,5 +1,5 @@
-# The example site for etcd. etcd1 and etcd3 have lost their data.
-world: etcd
+# etcd1 and etcd3 have lost their data, so etcd2 has no quorum.
+world: lost-majority
 nodes:
   etcd1: { address: 10.0.0.1, groups: [etcd] }
   etcd2: { address: 10.0.0.2, groups: [etcd] }
@@ -7,8 +7,6 @@ nodes:
 state:
   etcd:
     kind: majority
-    has_history: true
-    has_bounds: true
     members:
       etcd1:
         role: down
@@ -29,11 +27,4 @@ state:
         position: 0
         history: etcd
         value: { name: etcd3, peer: "http://10.0.0.3:2380", data: /var/lib/etcd }
-    best: etcd2
-    leading: []
-    following: []
-    alone: [etcd2]
-    down: [etcd1, etcd3]
-    unknown: []
-    fenced: []
-    faulty: []
+  etcd_backups: { ok: true, value: { file: /srv/backups/etcd/last.db, revision: 650 } }
