@@ -288,8 +288,7 @@ steps:
   # The copy begins its timeline while it has no network. So the clients wait only for a stop, some
   # renames and a start, and production never gets a recovery target.
   - id: finish
-    title: ${{ vars.side.dumps and "Stop the side copy" or
-      "End the recovery of the side copy, and stop it" }}
+    title: Complete the side copy, and stop it
     if: &replaces not vars.is_elsewhere
     <<: *on_member
     env: >-

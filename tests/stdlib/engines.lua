@@ -14,7 +14,7 @@ local dead = { ok = false, failure = "connect", message = "connection refused", 
 -- answers[node][path] is the answer to GET. answers[node]["METHOD path"] is the answer to another method. An answer can be a function that receives the time
 -- in s and returns the answer. The engines of all other nodes refuse connections.
 local function world(answers, names)
-  local now, ctx, calls = 1000000000000, { nodes = {}, run = {} }, list{}
+  local now, ctx, calls = 1000000000000, { nodes = {}, run = {}, site = {} }, list{}
   for _, n in ipairs(names) do ctx.nodes[n] = { name = n, address = "10.0.0." .. n:match("%d+") } end
   local function ask(node, method, path)
     if method ~= "GET" then calls[#calls + 1] = node .. " " .. method .. " " .. path end

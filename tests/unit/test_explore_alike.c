@@ -109,10 +109,12 @@ static const char *explored_as(struct arena *a, const struct trial *t, bool each
     const struct val *given = NULL;
     struct prepared p;
     c.err = err_new(c.arena);
-    c.opt.world = "worlds/alike.yaml";
     c.opt.attest = (struct words){.items = attest, .n = t->lost};
     bool ok = app_language(&c);
+    const struct source *src = NULL;
     files_add_embedded(c.files, own);
+    c.opt.world = own[0].name;
+    ok = ok && (src = files_read(c.files, c.opt.world, c.err)) && world_parse(c.arena, src, &c.world, c.err);
     struct prepare_spec s = {.ld = &c.loader};
     ok = ok && app_world(&c, false) && runbook_load(&c.loader, t->runbook, mark_none(), &s.rb, c.err) &&
          json_parse(c.arena, "inputs", t->inputs, strlen(t->inputs), &given, c.err);
