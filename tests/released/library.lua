@@ -8,6 +8,7 @@ function env.list(t) return t or {} end
 function env.suggest() return "" end
 -- A definition can wrap its functions in library functions, and take a part of its schema from a library.
 function env.library(name)
+  if name and name:find("%.sh$") then return "" end
   local chunk = name and loadfile(root .. "/stdlib/" .. name:gsub("/", "/lib/") .. ".lua", "t", env)
   return setmetatable({}, { __index = function(_, key)
     local is_loaded, module = pcall(chunk)
