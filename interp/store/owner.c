@@ -47,6 +47,13 @@ static int64_t started_of(struct arena *a, int64_t pid) {
     return s ? strtoll(s, NULL, 10) : -1;
 }
 
+/* A killed process keeps its ID, with the state Z (field 3 in proc(5)), until its parent collects the status. In a container
+ * without an init, this can be for ever. */
+static bool is_zombie(struct arena *a, int64_t pid) {
+    const char *s = strrchr(text_of(a, arena_printf(a, "/proc/%lld/stat", (long long)pid)), ')');
+    return s && !strncmp(s, ") Z ", 4);
+}
+
 const char *user_name(void) {
     const char *name = getenv("SUDO_USER") ? getenv("SUDO_USER") : getenv("USER");
     const struct passwd *pw = name ? NULL : getpwuid(getuid());
@@ -106,7 +113,7 @@ enum owner_life owner_life(const struct store_owner *o) {
     if (same_boot && *o->space && o->pid > 0 && !strcmp(o->space, self->space)) {
         const int64_t started = started_of(a, o->pid);
         const bool gone = (kill((pid_t)o->pid, 0) && errno == ESRCH) || (started >= 0 && o->started >= 0 && started != o->started);
-        life = gone ? OWNER_GONE : OWNER_ALIVE;
+        life = gone || is_zombie(a, o->pid) ? OWNER_GONE : OWNER_ALIVE;
     } else if (known && !same_boot && *o->machine && !strcmp(o->machine, self->machine) && !strcmp(o->host, self->host)) {
         /* this machine has restarted since the process started. The host name must also match, because machines that were cloned from one disk image can have
          * the same machine ID (machine-id(5)) */

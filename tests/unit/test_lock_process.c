@@ -50,6 +50,9 @@ static void a_process_is_alive_even_if_it_runs_another_copy_of_the_program(void 
     assert_int_equal(lock_process(&h), strcmp(process, lock_own_process(a)) ? OWNER_GONE : OWNER_ALIVE);
     h.pid = pid;
     kill(pid, SIGKILL);
+    siginfo_t ended;
+    assert_int_equal(waitid(P_PID, (id_t)pid, &ended, WEXITED | WNOWAIT), 0); /* leaves a zombie */
+    assert_int_equal(lock_process(&h), OWNER_GONE);
     waitpid(pid, NULL, 0);
     assert_int_equal(lock_process(&h), OWNER_GONE);
     arena_free(a);
