@@ -53,7 +53,7 @@ load stack
 	until_ 60 eval 'docker_on node3 ps -q | grep .'
 	order node1 1
 	ends 0 diagnose
-	back_up 'shop_mailer (it runs outside'
+	back_up 'the image of shop_mailer' 'it runs outside'
 	ends 0 'run app/test-restore --yes' 'mailer'
 	ends 0 'run app/list' passed 'node1 and node2'
 	use_site node1
