@@ -112,7 +112,10 @@ local function list_loads(plan, report, production)
     return "sudo -u postgres " .. text.shell_word(plan.env.BIN .. "/" .. program) .. " -h " .. text.shell_word(host) ..
       " -p " .. port
   end
-  local dump = client("pg_dump", report.socket, 5432) .. " --table=TABLE " .. database
+  -- pg_dump takes a partitioned table without its partitions, and so without its rows.
+  local partitions = report.has_partitions and "$(" .. client("psql", report.socket, 5432) .. " -XAt -d " .. database ..
+    [[ -c "select '--table=' || relid from pg_partition_tree('TABLE')") ]] or ""
+  local dump = client("pg_dump", report.socket, 5432) .. " --table=TABLE " .. partitions .. database
   local found = list{ "To take one table from it: " .. dump }
   if not plan.production then return found end
   local load = client("psql", plan.production.host, plan.production.port) .. " -X1 -v ON_ERROR_STOP=1 -d " .. database

@@ -40,7 +40,9 @@ test("the paths of the usual tools give their series and their database", functi
     ["2027/01/05/example.com.sql.zst"] = "*/example.com.sql.zst example.com", ["shop.sql.2.gz"] = "shop.sql.*.gz shop",
     ["backup_app_db_05-01-2027_02_00_00.sql"] = "backup_app_db_*.sql app_db", ["shop-Mon.sql"] = "shop-*.sql shop",
     ["postgres-20270105020000.sql"] = "postgres-*.sql postgres", ["sales_2024.sql"] = "sales_2024.sql sales_2024",
-    ["shop.pg"] = "shop.pg shop",
+    ["shop.pg"] = "shop.pg shop", ["shop.sql.gz.in_progress"] = "shop.sql.gz.in_progress shop",
+    ["shop_270105.sql"] = "shop_*.sql shop", ["shop_05.01.27-0200.sql"] = "shop_*.sql shop",
+    ["shop-05-Jan-2027.sql"] = "shop-*.sql shop", ["shop_100101.sql"] = "shop_100101.sql shop_100101",
   } do
     local series = names.read_path(path)
     same(wanted, series .. " " .. names.name_database(path, series, list{}))
@@ -63,6 +65,47 @@ test("the time in an archive or a path counts before that of a copied file", fun
   same("a=a-01-05-2027.sql", (choose({}, file("a-01-05-2027.sql", { days = -2 }), file("a-12-31-2026.sql", { days = -2 }))))
   same("a=a-20270104.sql", (choose({}, file("a-20270104.sql", { days = 1.4 }), file("weekly/a-202652.sql", { days = 0 }))))
   same("a=a.sql", (choose({}, file("a-20240101.sql", { days = 1100 }), file "a.sql")))
+end)
+
+test("after a copy, the dates of all files decide whether the day, the month or the year comes first", function()
+  for _, form in ipairs { "01-0%d-2027", "0%d-01-2027", "27010%d", "0%d0127", "01.0%d.27", "0%d-Jan-2027" } do
+    local function dump(n) return file("a_" .. form:format(n) .. ".sql", { days = n / 1000 }) end
+    same("a=a_" .. form:format(4) .. ".sql", (choose({}, dump(2), dump(3), dump(4))))
+  end
+end)
+
+test("files that differ only in a number are a doubt, unless the server has these databases", function()
+  local function doubt(o) return select(2, choose(o, file "shop_04.sql", file "shop_05.sql")).dumps.doubts[1] end
+  has(doubt {}, "two databases")
+  same(nil, doubt { databases = { "shop_04", "shop_05" } })
+end)
+
+test("the file of a failed night belongs to its database", function()
+  local whole = file("2027-01-04/a.sql.gz", { days = 1.4 })
+  same("a=2027-01-04/a.sql.gz", (choose({}, whole, file("2027-01-02/a.sql.gz.in_progress", { days = 3.4 }))))
+  local _, plan = choose({}, file("all-20270104.sql", { kind = "cluster", days = 1.4 }),
+                         file("all-20270105.sql", { kind = "cut" }))
+  same("all-20270104.sql", plan.earlier.inputs.backup)
+end)
+
+test("a dump that was written until after the target is a doubt", function()
+  local function doubt(before) return select(2, choose({ before = before }, file "a_20270105_0200.sql")).dumps.doubts[1] end
+  has(doubt "2027-01-05 02:10Z", "after the target")
+  same(nil, doubt "2027-01-05 03:00Z")
+end)
+
+test("a table or large objects of which the dumps have nothing are a doubt, but a few new rows are none", function()
+  local function doubt(purpose, ...)
+    local _, plan = choose({ purpose = purpose }, file "a.sql")
+    local function objects(...)
+      return { rows = list { "2 90 0 a" }, databases = list { "a" }, filled = list { ... }, seconds = 1 }
+    end
+    plan.size, plan.age = "1 kB", "1 s"
+    return loaded.judge(plan, objects "90 a.public.orders", objects("95 a.public.orders", ...)).doubts[1]
+  end
+  has(doubt("restore", "300 a.public.users"), ": a.public.users.")
+  has(doubt("test", "1 a.pg_catalog.pg_largeobject"), "the large objects of a")
+  same(nil, doubt("test", "9 a.public.queue"))
 end)
 
 test("`before` uses the zone of the machine", function()

@@ -21,11 +21,22 @@ local function read_offset(zone)
   return utc - (times.parse_time("2000-01-02 00:00" .. zone) or utc)
 end
 
--- 03-04-2027 is the day on which the file has changed, or else in the order of the other files. → the time, and the day as
--- text if no more is known
-local function find_time_in_path(file, date, is_month_first)
-  local offset = date.is_utc and 0 or read_offset(file.zone)
-  local days = list{ is_month_first and date.month_first or date.day or date.month_first, date.month_first or date.day, date.day }
+-- 03-04-27 has three readings. The files of a folder share one: that with the fewest impossible days, and then the latest one.
+local function rank_orders(files, now)
+  local dates = map(filter(files, "date"), "date")
+  local function is_possible(midnight) return midnight ~= nil and midnight < now + day end
+  local ambiguous = filter(dates, function(date) return not date.days.certain end)
+  return sorted(list{ "certain", "year_first", "day_first", "month_first" }, function(order)
+    local possible = filter(ambiguous, function(date) return is_possible(date.days[order]) end)
+    local latest = sorted(map(possible, function(date) return -date.days[order] end))[1] or 0
+    return latest - #possible * now
+  end)
+end
+
+-- The day on which the file has changed wins. → the time, and the day as text if no more is known
+local function find_time_in_path(file, date, orders)
+  local offset, days = date.is_utc and 0 or read_offset(file.zone), list{}
+  for _, order in ipairs(orders) do days[#days + 1] = date.days[order] end
   local midnight = (find(days, function(one) return (file.changed + offset - one) // day == 0 end) or days[1]) - offset
   if date.clock then return midnight + date.clock end
   local time = math.min(math.max(file.changed, midnight), midnight + day - 1)
@@ -34,10 +45,10 @@ end
 
 -- A copy of the folder gives each file a new time. A file with no other time then ranks last, like one of a week or a month.
 local function add_times(files, now)
-  local is_month_first = any(files, function(file) return file.date ~= nil and not file.date.day end)
+  local orders = rank_orders(files, now)
   for _, file in ipairs(files) do
     local time, only_day = file.created and times.parse_time(file.created .. file.zone), nil
-    if not time and file.date then time, only_day = find_time_in_path(file, file.date, is_month_first) end
+    if not time and file.date then time, only_day = find_time_in_path(file, file.date, orders) end
     file.is_dated = time ~= nil and time < now + day
     file.time = file.is_dated and time or file.changed
     file.when = file.is_dated and only_day or times.format_time(file.time)
@@ -53,6 +64,7 @@ end
 
 local function find_subject(file, known, only)
   if file.kind == "roles" or file.kind == "cluster" then return file.kind end
+  if file.kind == "cut" then return "cluster" end
   file.is_named_by_path = not file.database
   file.database = file.database or names.name_database(file.path, file.series, known, only)
   return "database " .. file.database

@@ -27,15 +27,32 @@ local function read_clock(rest)
   return seconds + (shift and shift - to_seconds(2000, "01", "02", "00:00Z") or 0), shift ~= nil, string.sub(after, #zone + 1)
 end
 
--- → the midnights that the beginning of the text can mean, as if in UTC, and the rest
+-- Each form has the orders of its three numbers. A year with two digits is 2020 to 2039, so that few other numbers are dates.
+local forms = {
+  { "^(20%d%d)([-_./]?)(%d%d)%2(%d%d)(.*)$", certain = "ymd" },
+  { "^(%d%d)([-_.]?)(%d%d)%2(20%d%d)(.*)$", day_first = "dmy", month_first = "mdy" },
+  { "^(%d%d)([-_.]?)(%d%d)%2(%d%d)%f[%D](.*)$", year_first = "ymd", day_first = "dmy", month_first = "mdy" },
+  { "^(%d%d)([-_.]?)(%a%a%a)%2(20%d%d)(.*)$", certain = "dmy" },
+  { "^(20%d%d)([-_.]?)(%a%a%a)%2(%d%d)(.*)$", certain = "ymd" },
+}
+
+local function find_midnight(order, numbers)
+  local function pick(letter) return numbers[string.find(order, letter, 1, true)] end
+  local year, month = string.gsub(pick "y", "^[23]%d$", "20%0"), pick "m"
+  local named = string.find(" jan feb mar apr may jun jul aug sep oct nov dec", " " .. string.lower(month), 1, true)
+  return #year == 4 and to_seconds(year, named and string.format("%02d", named // 4 + 1) or month, pick "d", "00:00Z") or nil
+end
+
+-- → { days = order → the midnight that the beginning of the text can mean, as if in UTC }, and the rest
 local function read_day(words)
-  local year, _, month, day, rest = string.match(words, "^(20%d%d)([-_./]?)(%d%d)%2(%d%d)(.*)$")
-  local midnight = year and to_seconds(year, month, day, "00:00Z")
-  if midnight then return { day = midnight }, rest end
-  day, _, month, year, rest = string.match(words, "^(%d%d)([-_.]?)(%d%d)%2(20%d%d)(.*)$")
-  if not day then return nil end
-  local date = { day = to_seconds(year, month, day, "00:00Z"), month_first = to_seconds(year, day, month, "00:00Z") }
-  return next(date) and date, rest
+  for _, form in ipairs(forms) do
+    local first, _, second, third, rest = string.match(words, form[1])
+    local days = {}
+    for name, order in pairs(first and form or {}) do
+      days[name] = name ~= 1 and find_midnight(order, { first, second, third }) or nil
+    end
+    if next(days) then return { days = days }, rest end
+  end
 end
 
 local function read_date(words)
@@ -45,16 +62,16 @@ local function read_date(words)
     return date, (string.gsub(rest, "^%d+", ""))
   end
   local epoch = string.match(words, "^1[4-9]%d%d%d%d%d%d%d%d%f[%D]")
-  return epoch and { day = tonumber(epoch), clock = 0, is_utc = true }, epoch and string.sub(words, 11)
+  return epoch and { days = { certain = tonumber(epoch) }, clock = 0, is_utc = true }, epoch and string.sub(words, 11)
 end
 
--- → the series, in which * stands for each date; the last date { day, month_first, clock, is_utc }; whether a date is partial
+-- → the series, in which * stands for each date; the last date { days, clock, is_utc }; whether a date is partial
 function lib.read_path(path)
   local series, rest, last = "", path, nil
   while string.find(rest, "%d") do
     local before, digits = string.match(rest, "^(%D*)(.*)$")
     local date, after = read_date(digits)
-    if date and not (last and last.clock and not date.clock and last.day == date.day) then last = date end
+    if date and not (last and last.clock and not date.clock and last.days.certain == date.days.certain) then last = date end
     series = series .. before .. (date and "*" or string.match(digits, "^%d+"))
     rest = date and after or string.match(digits, "^%d+(.*)$")
   end
@@ -76,10 +93,10 @@ end
 
 function lib.is_named_like_dump(series) return (select(2, strip_endings(string.match(series, "[^/]*$")))) end
 
--- A name without a known ending can have another one, as in shop.pg.
+-- A name without a known ending can have another one, as in shop.pg or shop.sql.gz.in_progress.
 local function find_stem(name)
   local stem = strip_endings(name)
-  return stem == name and string.match(name, "^(.+)%.%a+$") or stem
+  return stem == name and strip_endings(string.match(name, "^(.+)%.%a[%a_-]*$") or name) or stem
 end
 
 local function strip_words(name, words)

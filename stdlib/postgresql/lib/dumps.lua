@@ -11,8 +11,8 @@ local function option(name, value) return "--input " .. text.shell_word(name .. 
 
 local function describe_bad(found, choice)
   local program = string.match(choice.bad.kind, "^needs (.*)")
-  local fault = program and "needs the program " .. program or choice.bad.kind ~= "empty" and "is no dump" or
-    choice.bad.bytes > 64 and "cannot be unpacked" or "is empty"
+  local fault = program and "needs the program " .. program or choice.bad.kind == "cut" and "is not complete" or
+    choice.bad.kind ~= "empty" and "is no dump" or choice.bad.bytes > 64 and "cannot be unpacked" or "is empty"
   return "The newest file for the " .. choice.bad.subject .. ", " .. name_file(found, choice.bad) .. ", " .. fault .. "."
 end
 
@@ -45,20 +45,48 @@ local function doubt_name(file, checked)
     ". Give pg_dump the option --create." or nil
 end
 
-local function list_doubts(found, chosen, purpose, checked)
+-- Digits that are no known date can still count the nights, as in shop_05.sql.
+local function doubt_numbers(chosen, databases)
+  local first = {}
+  for _, file in ipairs(filter(map(chosen.loads, "file"), "is_named_by_path")) do
+    local shape = string.gsub(file.database, "%d+", "*")
+    if not contains(databases or {}, file.database) then
+      if first[shape] then
+        return first[shape].path .. " and " .. file.path .. " would become two databases. If they are dumps of the same one, " ..
+          "name each like shop_2026-03-14.sql."
+      end
+      first[shape] = file
+    end
+  end
+end
+
+-- A job names its files after its start, but can reach a database much later.
+local function doubt_target(choice, before)
+  local file = choice.file
+  return before and not file.created and file.changed > before and file.changed < file.time + 86400 and file.kind ~= "roles" and
+    file.path .. " was written until after the target, so it can already lack your data." ..
+    (choice.earlier and " For the dump before it, add " .. option("backup", choice.earlier.path) .. "." or "") or nil
+end
+
+local function list_doubts(found, chosen, plan, checked, databases)
+  local purpose = plan.purpose
   local doubts = map(chosen.ended, function(choice)
     return "quorate skips the " .. choice.file.subject .. ", whose dumps have ended on " .. choice.file.when ..
       ". To load it, add " .. option("backup", choice.file.path) .. "."
   end)
+  doubts[#doubts + 1] = doubt_numbers(chosen, databases)
   for _, choice in ipairs(chosen.loads) do
     doubts[#doubts + 1] = doubt_choice(found, chosen, choice, purpose)
+    doubts[#doubts + 1] = doubt_target(choice, plan.target.seconds)
     doubts[#doubts + 1] = purpose == "test" and doubt_name(choice.file, checked) or nil
   end
   return concat(take(doubts, most_named), list{ doubts[most_named + 1] and #doubts - most_named .. " more dumps are doubtful." })
 end
 
 local function describe_none(found, chosen)
-  local bad = chosen.bad[1] and " " .. describe_bad(found, chosen.bad[1]) or ""
+  local other = sorted(filter(found.dumps, function(file) return file.kind == "other" end), "bytes")
+  local bad = chosen.bad[1] and " " .. describe_bad(found, chosen.bad[1]) or other[1] and " " .. other[#other].path ..
+    " is no such file. If it is an archive of dumps, unpack it." or ""
   return found.dump_folder .. " has no dump of a database. quorate reads the files of pg_dump and pg_dumpall, also " ..
     "compressed, but not encrypted." .. bad
 end
@@ -187,7 +215,8 @@ function lib.fill_plan(plan, found, settings, options, databases)
       return { path = file.path, kind = file.kind, database = file.database, time = file.time }
     end),
     faults = map(take(chosen.bad, most_named), function(choice) return describe_bad(found, choice) end),
-    doubts = list_doubts(found, chosen, plan.purpose, settings.restore_database), since = chosen.oldest.when,
+    doubts = list_doubts(found, chosen, plan, settings.restore_database, databases), since = chosen.oldest.when,
+    laggard = chosen.oldest.time < chosen.newest.time - 43200 and chosen.oldest.path .. ", of " .. chosen.oldest.when or nil,
     has_production = plan.production ~= nil and not found.is_empty,
     is_old = not (options.backup or options.before) and found.now - chosen.newest.time > choices.longest_pause,
   }

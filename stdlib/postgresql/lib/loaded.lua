@@ -58,6 +58,22 @@ local function compare_sizes(report, production, undumped)
     text.few_names(ownerless) .. ", no table has its owner or its rights. Omit --no-owner and --no-privileges."
 end
 
+-- The tables that production has with rows, and the copy has not. A queue can get a few rows after the dump.
+local function describe_emptied(report, production, undumped)
+  local function read(line) return string.match(line, "^(%d+) (.*)$") end
+  local is_filled, names = {}, list{}
+  for _, line in ipairs(report.filled or {}) do is_filled[select(2, read(line)) or ""] = true end
+  for _, line in ipairs(production.filled or {}) do
+    local rows, name = read(line)
+    local owner = string.match(name or "", "^(.*)%.pg_catalog%.pg_largeobject$")
+    local is_told = any(undumped, function(database) return string.sub(name or "", 1, #database + 1) == database .. "." end)
+    if name and not is_filled[name] and not is_told and (owner or tonumber(rows) >= 10) then
+      names[#names + 1] = owner and "the large objects of " .. owner or name
+    end
+  end
+  return names[1] and "Production has data that the dumps lack completely: " .. text.names(names, 10) .. "." or nil
+end
+
 local function describe_undumped(report, production, undumped)
   local strangers = filter(report.databases or list{}, function(name) return not contains(production.databases, name) end)
   local guessed = filter(strangers, function(name) return contains(report.bare or {}, name) end)
@@ -74,6 +90,11 @@ local function list_remarks(plan, report, production)
   end))))
   remarks[#remarks + 1] = is_test and roles[1] and describe_missing_roles(roles) ..
     ", so a new machine would lack the passwords. Also run pg_dumpall --globals-only." or nil
+  local unprotected = filter(production.with_password or list{}, function(name)
+    return not contains(roles, name) and not contains(report.with_password or {}, name)
+  end)
+  remarks[#remarks + 1] = is_test and unprotected[1] and "The dumps lack the password of the " ..
+    name_all("role", "roles", unprotected) .. ", so a new machine would refuse its clients. Omit --no-role-passwords." or nil
   remarks[#remarks + 1] = report.needs_public and "The dumps load only with search_path = public, because a function names " ..
     "an object without its schema. pg_restore and psql alone would fail. Correct it with: alter function NAME set search_path " ..
     "= public." or nil
@@ -93,6 +114,7 @@ function lib.judge(plan, report, production)
   local has_nothing = with_tables[1] and all(with_tables, function(name) return contains(undumped, name) end)
   if undumped[1] then table.insert(has_nothing and faults or doubts, describe_undumped(report, production, undumped)) end
   local unread = production.unusable or {}
+  doubts[#doubts + 1] = describe_emptied(report, production, undumped)
   doubts[#doubts + 1] = ownerless
   doubts[#doubts + 1] = unread[1] and "quorate could not compare a dump, because in production " .. unread[1] .. "." or nil
   doubts[#doubts + 1] = plan.dumps.has_production and not production.rows and "quorate could not read the databases of " ..
@@ -101,6 +123,7 @@ function lib.judge(plan, report, production)
     doubts = concat(doubts, partial)
   else
     doubts[#doubts + 1] = not any(own, function(size) return size.rows > 0 end) and "The dumps have no row." or nil
+    faults[#faults + 1] = (report.errors or {})[1] and "To load the dumps again after a correction, start a new run." or nil
     doubts[#doubts + 1] = plan.dumps.is_old and "The newest dump is " .. plan.age .. " old." or nil
   end
   local sizes = values(map(filter(own, function(size) return size.tables > 0 end), function(size, name)
@@ -109,7 +132,8 @@ function lib.judge(plan, report, production)
   return { faults = faults, doubts = doubts, lacking = undumped,
            remarks = concat(plan.purpose == "test" and list{} or partial, list_remarks(plan, report, production)),
            summary = "The dumps " .. plan.backup.label .. " (" .. plan.size .. ", " .. plan.age .. " old) have " ..
-             (sizes[1] and text.names(sizes, 10) or "no table") .. ". Their load took " .. text.span(report.seconds) .. "." }
+             (sizes[1] and text.names(sizes, 10) or "no table") .. ". Their load took " .. text.span(report.seconds) .. "." ..
+             (plan.dumps.laggard and " The oldest one is " .. plan.dumps.laggard .. "." or "") }
 end
 
 -- What a person must do after the restore.
@@ -131,6 +155,8 @@ function lib.describe_settings(plan, report)
     "settings of its database, and even its name. Check them for " .. text.names(report.bare, 20) .. "."
   return "Dumps have no settings, so postgresql.conf and pg_hba.conf are those that the machine had." .. (bare or "") ..
     (has_roles and "" or " No dump has the roles, so create the logins of your clients again.") ..
+    (has_roles and (report.roles or {})[1] and not (report.with_password or {})[1] and " No role has a password. If your " ..
+      "clients need one, set it again." or "") ..
     (has_postgres and "" or " No dump has the database postgres, so it lacks any extension or right that it had.")
 end
 

@@ -183,3 +183,51 @@ insert_before_rows() {
 	tests 1 'the limit is 1 day'
 	leaves_nothing node2
 }
+
+@test "a load has the member's zone, formats, passwords and tablespaces, and replaces a subscriber of an older dump" {
+	use_dumps
+	create_shop
+	on node1 'install -d -o postgres /srv/fast; localedef -i de_DE -f UTF-8 de_DE.UTF-8; systemctl restart '"$unit"
+	sql node1 "alter system set timezone = 'America/New_York'; alter system set lc_monetary = 'de_DE.UTF-8'; select pg_reload_conf();
+		create tablespace fast location '/srv/fast'; create database wiki tablespace fast is_template true"
+	in_shop node1 "alter database shop set lc_messages = 'de_DE.UTF-8'; create table prices as select 1234.5::money as price;
+		create materialized view days as select '2026-03-15 02:00Z'::timestamptz::date as day;
+		create subscription feed connection 'dbname=none' publication feed with (connect = false)" 2>/dev/null
+	in_shop node1 'create table pages as select 1 as id' wiki
+	dump "all-$(day 1).sql" 'pg_dumpall --no-role-passwords'
+	dump "shop-$(day 0).dump" 'pg_dump -Fc shop'
+	dump "wiki-$(day 0).sql" 'pg_dump wiki'
+	tests 0 'lack the password of the role' shop
+	on node1 'rm /srv/dumps/all-*'
+	dump "postgres-$(day 0).sql" 'pg_dump postgres'
+	dump "roles-$(day 0).sql" 'pg_dumpall --roles-only --no-role-passwords'
+	state="select rolpassword from pg_authid where rolname = 'shop'; table days; table prices;
+		select spcname from pg_database join pg_tablespace as t on t.oid = dattablespace where datname = 'wiki'"
+	before=$(in_shop node1 "$state")
+	ends 11 'run postgresql/restore --discard node1' feed
+	same "$before" in_shop node1 "$state"
+	leaves_nothing node1
+}
+
+@test "a folder that pg_dump has not finished fails, lacking data is named, and a table returns with its partitions" {
+	use_dumps
+	create_shop
+	in_shop node1 "select lo_from_bytea(0, 'text'); create table parts (id int) partition by range (id);
+		create table first_part partition of parts default; insert into parts select generate_series(1, 100); analyze"
+	whole="rm -rf /tmp/shop; pg_dump -Fd -Z0 -f /tmp/shop shop"
+	for damage in : ': >$(ls blobs*.toc)' 'truncate -s 100 $(ls -S [0-9]*.dat | head -n 1)' ': >$(ls [0-9]*.dat | head -n 1)'; do
+		dump job.log "$whole; cd /tmp/shop; $damage"
+		on node1 'rm -rf /srv/dumps/*; mv /tmp/shop /srv/dumps'
+		if [[ $damage = : ]]; then tests 0 '5100 rows'; else tests 1 'empty or cut'; fi
+	done
+	on node1 'rm -r /srv/dumps/*'
+	dump shop.dump 'pg_dump -Fc -n public --exclude-table-data=first_part shop'
+	tests 0 shop.public.first_part 'large objects of shop'
+	dump shop.dump 'pg_dump -Fc shop'
+	in_shop node1 'drop table parts'
+	ends 5 'run postgresql/restore'
+	load=$(grep -om 1 'sudo -u postgres [^ ]*pg_dump.*--table=TABLE.*-f -' "$BATS_FILE_TMPDIR/$screen.out")
+	load=${load//TABLE/parts}
+	on node1 "cd /; ${load//DATABASE/shop}"
+	same 100 in_shop node1 'select count(*) from parts'
+}

@@ -43,7 +43,8 @@ confine() {
 # run_client ACTION KIND UNPACKER FOLDER [DATABASE]
 run_client() (
   confine env "$socket$tab$socket" LC_ALL=C BIN="$BIN" NEEDS_PUBLIC="$NEEDS_PUBLIC" PGHOST="$socket" PGPORT=5432 \
-    PGDATABASE="${5-}" PGOPTIONS='-c statement_timeout=0 -c default_transaction_read_only=off' sh -c "$client" sh "$@"
+    PGDATABASE="${5-}" PGOPTIONS='-c statement_timeout=0 -c default_transaction_read_only=off -c lc_messages=C' \
+    sh -c "$client" sh "$@"
 )
 
 # read_dump ACTION [DATABASE]. postgres gets a copy of a folder, of which the scan needs only the table of contents.

@@ -30,7 +30,8 @@ load_settings_lines() {
     '') ;;
     *.*) extension_settings="$line_end$settings_name $settings_value${extension_settings-}" ;;
     include | include_if_exists | include_dir) load_included_settings "$settings_name" "$1" ;;
-    DateStyle | IntervalStyle | TimeZone) ;;
+    DateStyle | IntervalStyle | TimeZone) # as ALTER SYSTEM writes them
+      loaded_settings="$line_end$(echo "$settings_name" | tr DISTZ distz) $settings_value$loaded_settings" ;;
     *[[:upper:]]*) are_settings_loaded=false ;; # the server ignores the case
     *) loaded_settings="$line_end$settings_name $settings_value$loaded_settings" ;;
     esac

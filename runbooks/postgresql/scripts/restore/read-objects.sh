@@ -6,5 +6,5 @@ set -e
 
 export PGCONNECT_TIMEOUT=5
 add_objects query
-[ -z "${HAS_DUMPS-}" ] || add_rows query
+[ -z "${HAS_DUMPS-}" ] || add_rows query 1000
 finish 0

@@ -12,7 +12,8 @@ add_text folder "$side"
 add_text data "$data"
 add_text socket "$(cat "$side/socket")"
 add_objects ask_side
-[ -z "${LOADS-}" ] || add_rows ask_side
+[ -z "${LOADS-}" ] || add_rows ask_side 3000 # more than restore/read-objects.sh, because the estimates differ
+[ -z "$(ask_each ask_side 'select 1 from pg_catalog.pg_partitioned_table limit 1')" ] || add '"has_partitions": true'
 [ "$SIDE_FOLDER" ] || add_lines misplaced "$(list_misplaced | tee "$side/misplaced")"
 if IFS= read -r former_wal 2>/dev/null <"$side/former-wal"; then
   add_text former_wal "$former_wal"

@@ -15,6 +15,14 @@ harmless="$harmless|^42P04 CREATE DATABASE \"?postgres|^42704 SET [a-z_]*timeout
 # The messages of the other errors can quote a row: https://www.postgresql.org/docs/15/errcodes-appendix.html
 quotable='^(08|0A|23|2B|3D|3F|42[^6]|426[1-9]|53|54|55|57|58|F0)'
 
+# pg_dump writes toc.dat first, and pg_restore takes an empty or cut file for the end of its data. The data of a table ends with
+# an empty line, and a large object is listed after its file is written (pg_backup_directory.c).
+is_folder_whole() (
+  cd "$folder" && [ -z "$(find . \( -name '[0-9]*.dat*' -o -name 'blobs*.toc*' \) -empty)" ] &&
+    [ "$(find . -name '[0-9]*.dat' -exec tail -qc 2 {} + | tr -d '\n' | wc -c)" = 0 ] &&
+    [ "$(find . -name 'blobs*.toc' -exec cat {} + | wc -l)" = "$(find . -name 'blob_*' | wc -l)" ]
+)
+
 # psql loads each format, so that one rule judges the errors.
 print_sql() {
   case $kind:$unpacker in
@@ -103,6 +111,7 @@ judge() {
 
 # psql goes on after an error, as in the vendor's procedure. The last statement shows that it has read the whole dump.
 load() {
+  [ -z "$folder" ] || is_folder_whole || { echo 'pg_restore: one of its files is empty or cut' >&2; return; }
   last="set client_min_messages = warning; do 'begin raise warning ''quorate: the end''; end';"
   { print_sql && printf '\n%s\n' "$last"; } | mend |
     "$BIN/psql" -Xqw -o /dev/null -v ECHO=errors -v VERBOSITY=verbose -f -

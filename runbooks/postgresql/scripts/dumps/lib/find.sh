@@ -3,6 +3,7 @@
 #   archive         the custom, tar or directory format    cluster, roles   pg_dumpall with and without databases
 #   create, plain   SQL with and without CREATE DATABASE   empty, other     no dump
 #   needs PROGRAM   this machine cannot unpack it          open             a program still writes it
+#   cut             pg_dumpall has ended before its first database and before the end of the roles
 # It searches for tables only if IS_EMPTY is not false, because this can read much of a file.
 . ./compression.sh # include
 
@@ -60,7 +61,12 @@ has_line() { print_content | grep -aqE "$1"; }
 
 describe_text() {
   case $1 in
-  *'-- PostgreSQL database cluster dump'*) if has_line '^\\connect '; then printf 'cluster\t\t'; else printf 'roles\t\t'; fi ;;
+  *'-- PostgreSQL database cluster dump'*)
+    case $(print_content | grep -am 1 -E '^(\\connect |-- PostgreSQL database cluster dump complete)') in
+    '') printf 'cut\t\t' ;;
+    --*) printf 'roles\t\t' ;;
+    *) printf 'cluster\t\t' ;;
+    esac ;;
   *'-- PostgreSQL database dump'*)
     database=$(sed -nE "s/$cr\$//; s/^-- Name: (.*); Type: DATABASE; .*/\\1/p" "$top" | head -n 1 | tr "$tab" '?')
     if [ "$database" ]; then printf 'create\t%s\t' "$database"; else printf 'plain\t\t'; fi ;;

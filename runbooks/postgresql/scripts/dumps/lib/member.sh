@@ -5,7 +5,8 @@
 at_member() { [ "$MEMBER_SOCKET" ] && PGHOST=$MEMBER_SOCKET PGPORT=$MEMBER_PORT PGCONNECT_TIMEOUT=10 "$@"; }
 
 # Prints lines "initdb OPTION" and "setting NAME VALUE". The replicas, the settings and the tools of the member expect the same
-# WAL files and checksums. An extension such as pg_cron needs its settings.
+# WAL files and checksums. An extension such as pg_cron needs its settings. A dump does not set the zone and the formats, with
+# which the server reads `money` and fills materialized views.
 print_origin() {
   "$BIN/pg_controldata" "$PGDATA" 2>/dev/null | awk -F ': *' -v version="$(read_version)" '
     /CRC checksum does not match/ { exit }
@@ -20,7 +21,9 @@ select 'initdb --' || option from pg_database as d, to_jsonb(d) as j, unnest(arr
 where datname = 'template0' and option is not null
 SQL
   (extension_settings=''; load_settings "$CONFIG" "$PGDATA" 2>/dev/null || true
-    printf '%s\n' "$extension_settings" | sed '/^$/d; /^quorate[.]/d; s/^/setting /' | tac)
+    formats='timezone|timezone_abbreviations|datestyle|intervalstyle|default_text_search_config|lc_(monetary|numeric|time)'
+    printf '%s\n' "$loaded_settings" "$extension_settings" | grep -E "^($formats|[^ ]*[.][^ ]*) " |
+      sed '/^quorate[.]/d; s/^/setting /' | tac)
 }
 
 # initdb writes the locale of the databases into this setting.
@@ -32,8 +35,8 @@ print_member_tablespaces() {
     from pg_tablespace where oid >= 16384" 2>/dev/null || true
 }
 
-# print_member_roles KNOWN: prints SQL for the member's roles that this JSON list lacks. The replicas keep their settings, so
-# they also need their present password.
+# print_member_roles KNOWN: prints SQL for the member's roles and passwords that the copy lacks. KNOWN is JSON, and says for each
+# role whether it has a password. The replicas keep their settings, so they always need their present password.
 print_member_roles() {
   { printf '%s\n' 'select $quorate$'"$1"'$quorate$ as known \gset'; cat <<'SQL'; } | at_member query
 with role as (
@@ -49,7 +52,7 @@ with role as (
       case when not rolreplication then 'no' end, case when not rolbypassrls then 'no' end, rolconnlimit)
     || coalesce(' valid until ' || quote_literal(to_json(rolvaliduntil) #>> '{}'), '') from role where is_new
   union all select 3, format('alter role %I password %L', rolname, rolpassword) from role
-    where is_new or rolreplication and not rolsuper
+    where is_new or rolreplication and not rolsuper or :'known'::jsonb ->> rolname = 'false'
   union all select 4, format('grant %s to %s', roleid::regrole, member::regrole) || case
     when j ? 'set_option' then format(' with admin %s, inherit %s, set %s', j -> 'admin_option', j -> 'inherit_option',
       j -> 'set_option')

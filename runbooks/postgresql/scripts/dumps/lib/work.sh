@@ -8,10 +8,11 @@
 
 notes=$side/notes
 
-# Unlike ask_side, it may write, whatever the dump has set.
+# Unlike ask_side, it may write, whatever the dump has set. It connects to template1, or else to `changed_database`.
 change() {
   PGOPTIONS='-c statement_timeout=0 -c default_transaction_read_only=off -c client_min_messages=error -c search_path=pg_catalog' \
-    "$BIN/psql" -XAtqw -v ON_ERROR_STOP=1 -v VERBOSITY=terse -h "$(cat "$side/socket")" -p 5432 -d template1 "$@"
+    PGDATABASE=${changed_database:-template1} \
+    "$BIN/psql" -XAtqw -v ON_ERROR_STOP=1 -v VERBOSITY=terse -h "$(cat "$side/socket")" -p 5432 "$@"
 }
 read_notes() { key=$1; shift; sed -n "s/^$key$tab//p" "$@"; }
 print_socket() { cat "$side/socket"; }
@@ -46,10 +47,14 @@ is_free_location() {
   [ -z "$(list_entries "$1" 2>/dev/null)" ] || list_folders "$PGDATA" | cut -d ' ' -f 2- | grep -qxF "$1"
 }
 
-# Prints a line "NAME OWNER PART" for each tablespace that a dump needs. The member knows its place best.
+# Prints a line "NAME OWNER PART" for each tablespace of a dump or, in a restore, of the member. A dump without --create does not
+# name that of its database. The member knows the place best.
 place_tablespaces() {
   print_member_tablespaces | cut -f 2- >"$notes/own-tablespaces"
-  read_notes tablespace "$notes"/scan-* | sort -r | awk -F '\t' '!seen[$1]++' | while IFS=$tab read -r name owner location; do
+  {
+    read_notes tablespace "$notes"/scan-* | sort -r
+    [ "$SIDE" != quorate-side-restore ] || cut -f 1 "$notes/own-tablespaces"
+  } | awk -F '\t' '{ name = $1; gsub(/^"|"$/, "", name) } !seen[name]++' | while IFS=$tab read -r name owner location; do
     own=$(NAME=$name awk -F '\t' '$1 == ENVIRON["NAME"] || "\"" $1 "\"" == ENVIRON["NAME"]' "$notes/own-tablespaces")
     is_free_location "$location" || location=''
     [ -z "$own" ] || location=${own##*"$tab"} owner=${owner:-$(echo "$own" | cut -f 2)}
@@ -142,8 +147,9 @@ has_database() { [ "$(echo "select 1 from pg_database where datname = :'name'" |
 take_member_roles() {
   [ "$SIDE" = quorate-side-restore ] && [ ! -e "$notes/has-member-roles" ] || return 0
   touch "$notes/has-member-roles"
-  known='[]'
-  [ ! -e "$notes/has-roles" ] || known=$(change -c "select replace(json_agg(rolname)::text, '\$', '\\u0024') from pg_roles")
+  known='{}'
+  [ ! -e "$notes/has-roles" ] ||
+    known=$(change -c "select replace(json_object_agg(rolname, rolpassword is not null)::text, '\$', '\\u0024') from pg_authid")
   print_member_roles "$known" 2>/dev/null | change -1 -f - >/dev/null 2>&1 || true
 }
 
@@ -154,6 +160,16 @@ create_missing_roles() {
   change -c 'select quote_ident(rolname) from pg_roles' | grep -vxFf "$notes/roles" >>"$notes/missing" || true
 }
 
+# PostgreSQL drops no template, and no database with a subscription.
+drop_database() {
+  (changed_database=$1; change) <<'SQL'
+select format('alter subscription %I disable', subname), format('alter subscription %I set (slot_name = none)', subname),
+  format('drop subscription %I', subname)
+from pg_subscription join pg_database as d on d.oid = subdbid and datname = current_database() \gexec
+SQL
+  echo 'alter database :"name" is_template false; drop database :"name" with (force)' | change -v name="$1"
+}
+
 # open_dump NUMBER KIND DATABASE ORDER PATH: prints the database to which psql connects, or nothing to skip the dump.
 open_dump() {
   echo "loading $5" >"$notes/progress"
@@ -161,7 +177,7 @@ open_dump() {
   take_member_roles
   if [ "$4" = fills ] && has_database "$3"; then return; fi
   create_missing_roles "$1"
-  [ "$3" = template1 ] || echo 'drop database if exists :"name" with (force)' | change -v name="$3"
+  if [ "$3" != template1 ] && has_database "$3"; then drop_database "$3"; fi
   case $2:$3 in plain:*) printf '%s\n' "$3" ;; *:template1) echo postgres ;; *) echo template1 ;; esac
 }
 
