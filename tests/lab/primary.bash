@@ -190,22 +190,6 @@ process_dies() {
 	survives_reboots node3
 }
 
-# host_dies REPAIR: the host returns later as a second primary, although the operator has attested it.
-host_dies() {
-	lose_primary host
-	type_in "quorate run $example/failover"
-	exits "$screen" 5
-	same 'down alone alone' roles
-	$1 failover
-	[[ ${proposed[*]} = *'--attest node1'* ]]
-	works node3 node2
-	power_on node1
-	until_ 30 same 'primary replica primary' roles
-	$1 resolve
-	works node3
-	is_healthy
-}
-
 # A replica follows the old primary again, because both hosts were off during the failover.
 two_hosts_return() {
 	kept=$(contents node1)

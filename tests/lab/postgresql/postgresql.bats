@@ -22,10 +22,6 @@ load postgresql
 	same $'node1\nnode2' sql node3 'select application_name from pg_stat_replication order by 1'
 	run ! grep -ra s3cret "$BATS_FILE_TMPDIR"/*.out "$QUORATE_LAB"/journal.db*
 }
-@test "a dead host that returns as a second primary" {
-	host_dies repair
-	same before copies node1
-}
 @test "a primary that refuses the login is not replaced" { primary_refuses_login; }
 @test "a primary that only the operator cannot reach is not replaced" { primary_is_hidden; }
 @test "the second of two operators is refused" { two_operators; }

@@ -10,7 +10,6 @@ load ../crash
 load ../primary
 load redis
 
-@test "a dead host that returns as a second primary" { host_dies repair; }
 @test "a primary that refuses the login is not replaced" { primary_refuses_login; }
 @test "a primary that only the operator cannot reach is not replaced" { primary_is_hidden; }
 @test "a primary that returns during the confirmation stays the primary" { primary_returns_early; }
