@@ -14,8 +14,12 @@ ifeq ($(MAKELEVEL)$(filter -j%,$(MAKEFLAGS)),0)
 MAKEFLAGS += -j$(JOBS)
 endif
 
+# The sources are C23, and need GCC 16 or clang 22. The fuzzers, the lint and the builds for another architecture use clang.
+CLANG := clang-22
+CLANG_TIDY := clang-tidy-22
+USUAL_CC := $(shell interp/packaging/libraries cc)
 ifeq ($(origin CC),default)
-CC := gcc
+CC := $(USUAL_CC)
 endif
 CFLAGS ?= -O2 -g
 PKG_CONFIG ?= pkg-config
@@ -31,7 +35,7 @@ T ?=
 # --- names ---------------------------------------------------------------------------------------------------------
 
 comma := ,
-VARIANT := $(filter-out gcc cc,$(notdir $(lastword $(CC))))$(if $(SAN),-$(subst $(comma),-,$(SAN)))
+VARIANT := $(filter-out $(USUAL_CC) gcc cc,$(notdir $(lastword $(CC))))$(if $(SAN),-$(subst $(comma),-,$(SAN)))
 VARIANT := $(or $(patsubst -%,%,$(VARIANT)),plain)
 OUT := build/$(VARIANT)
 BIN := $(if $(filter plain,$(VARIANT)),build/quorate,$(OUT)/quorate)
@@ -77,7 +81,7 @@ OPTIMIZED := $(filter -O1 -O2 -O3 -Os,$(CFLAGS))
 HARDEN := -fPIE -fstack-protector-strong $(if $(SAN),,$(if $(OPTIMIZED),-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2))
 # With -O1 and full debug information, this build takes half as long again. Reports need only the line numbers of -g1.
 SANFLAGS := $(if $(SAN),-Og -g1 -fsanitize=$(SAN) -fno-sanitize-recover=all -fno-omit-frame-pointer)
-BASEFLAGS := -std=gnu11 -Iinterp "-ffile-prefix-map=$$PWD=."
+BASEFLAGS := -std=gnu23 -Iinterp "-ffile-prefix-map=$$PWD=."
 ALL_CFLAGS = $(BASEFLAGS) $(WARN) $(HARDEN) $(PKG_CFLAGS) $(CPPFLAGS) $(CFLAGS) $(SANFLAGS)
 # musl gives a thread only 128 KiB of stack, unless the program asks for more (https://wiki.musl-libc.org/functional-differences-from-glibc.html).
 ALL_LDFLAGS = -pie -Wl,-z,relro,-z,now,-z,stack-size=2097152 -Wl,--as-needed $(CFLAGS) $(SANFLAGS) $(LDFLAGS)
@@ -115,11 +119,11 @@ $(OUT)/embedded.o: build/embedded.c $(EMBED) $(OUT)/flags
 	$(call say,CC,$@)
 	$(Q)$(compile)
 
-# A compiler cache may not see the files of .incbin (seen with ccache 4.7). The checksum of these files prevents an outdated object.
+# A compiler cache may not see the files of #embed (ccache 4.7 is older than C23). The checksum of these files prevents an outdated object.
 build/embedded.c: build/embedded.list interp/session/embed.awk $(EMBED) $(RELEASED).list
 	$(Q){ LC_ALL=C sort $< $(RELEASED).list | sed 's,^stdlib/released/,build/&,' | xargs sha256sum | \
 		LC_ALL=C awk -f interp/session/embed.awk; \
-		echo "_Static_assert(1, \"$$(cat $(EMBED) stdlib/released.tar.gz | sha256sum)\");"; } >$@
+		echo "static_assert(1, \"$$(cat $(EMBED) stdlib/released.tar.gz | sha256sum)\");"; } >$@
 
 $(RELEASED).list: stdlib/released.tar.gz
 	$(Q)rm -rf $(RELEASED) && mkdir -p $(RELEASED) && tar -C $(RELEASED) -xozf $<
@@ -186,15 +190,16 @@ ifneq ($(and $(IS_CROSS),$(filter deb,$(MAKECMDGOALS))),)
 $(error make deb builds only for this machine. For $(TARGET_ARCH), run: make portable ARCH=$(TARGET_ARCH))
 endif
 
+# Debian's cross compiler is too old for the sources, but brings the linker and the runtime.
 # -B puts the C library of the sysroot before that of the cross compiler, which gets no security updates.
 define make_cross
-.ci/install 'To build for $(TARGET_ARCH)' gcc-$(subst _,-,$(TRIPLET)) && \
+.ci/install 'To build for $(TARGET_ARCH)' $(CLANG) gcc-$(subst _,-,$(TRIPLET)) && \
 root=$$(interp/packaging/sysroot $(TARGET_ARCH) $(foreach p,$(filter lib% %-dev,$(DEPS) $(DEPS_PORTABLE)),$(firstword $(subst |, ,$(p))))) && \
 PKG_CONFIG_SYSROOT_DIR=$$root PKG_CONFIG_LIBDIR=$$root/usr/lib/$(TRIPLET)/pkgconfig:$$root/usr/share/pkgconfig \
-$(MAKE) CC=$(TRIPLET)-gcc OBJCOPY=$(TRIPLET)-objcopy SYSROOT="$$root" $(PORTABLE)/quorate
+$(MAKE) CC=$(CLANG) VARIANT=$(TRIPLET) OBJCOPY=$(TRIPLET)-objcopy SYSROOT="$$root" $(PORTABLE)/quorate
 endef
 ifeq ($(origin SYSROOT),command line)
-CROSS_FLAGS := --sysroot=$(SYSROOT) -B$(SYSROOT)/usr/lib/$(TRIPLET)
+CROSS_FLAGS := --target=$(TRIPLET) --sysroot=$(SYSROOT) -B$(SYSROOT)/usr/lib/$(TRIPLET)
 override CPPFLAGS += $(CROSS_FLAGS)
 override LDFLAGS += $(CROSS_FLAGS)
 endif
@@ -244,7 +249,7 @@ DEPS := gcc libc6-dev binutils pkgconf|pkg-config liblua5.4-dev libyaml-dev libs
 # The tests start their own etcd, so they do not need the services of these packages.
 DEPS_ETCD := etcd-server etcd-client
 DEPS_TEST := ca-certificates openssl openssh-client libcmocka-dev bats jq valgrind libc6-dbg \
-	shellcheck lua-check clang libclang-rt-dev clang-tidy lua5.4 git gpg gpg-agent sudo acl attr sqlite3 busybox|busybox-static \
+	shellcheck lua-check $(CLANG) lib$(subst -,-rt-,$(CLANG))-dev $(CLANG_TIDY) lua5.4 git gpg gpg-agent sudo acl attr sqlite3 busybox|busybox-static \
 	python3-jsonschema python3-yaml lua-dkjson flake8 mypy
 
 DEPS_PORTABLE := libacl1-dev libbz2-dev liblz4-dev liblzma-dev libxml2-dev libzstd-dev nettle-dev
@@ -252,7 +257,9 @@ DEPS_INSTALL_TEST := mmdebstrap lintian man-db bash-completion zsh fish pre-comm
 
 .PHONY: deps deps-package deps-test deps-lab
 deps:
-	@if command -v apt-get >/dev/null; then .ci/install 'To build' $(foreach p,$(DEPS),'$(p)'); else $(LIBRARIES) check; fi
+	@if command -v apt-get >/dev/null; then \
+		.ci/install 'To build' $(foreach p,$(DEPS),'$(p)') $$($(LIBRARIES) cc >/dev/null || echo $(CLANG)); \
+	else $(LIBRARIES) check; fi
 deps-package: deps
 	@.ci/install 'To build the package and the portable file' dpkg-dev cmake $(DEPS_PORTABLE)
 deps-test: deps
@@ -324,7 +331,7 @@ corpus: $(FUZZ_NAMES:%=$(OUT)/tests/fuzz/replay_%)
 mutate: $(OUT)/tests/fuzz/mutate_check
 	@tests/run mutate mutate $^
 
-FUZZER := CC=clang SAN=address,undefined,fuzzer-no-link
+FUZZER := CC=$(CLANG) SAN=address,undefined,fuzzer-no-link
 test-fuzz:
 	@+$(MAKE) $(FUZZER) fuzz-all
 fuzz-all: $(FUZZ_NAMES:%=$(OUT)/tests/fuzz/fuzz_%)
@@ -367,10 +374,10 @@ test-transcripts: $(BIN) $(VALUES)/changes
 test-repair: $(BIN)
 	@tests/run repair repair $(BIN)
 
-# The validator, axe-core and the driver for Chromium come from npm. They need Node.js 18.19 or later (`engines` in package-lock.json), which Debian 12 has.
+# The validator, axe-core and the driver for Chromium come from npm. Debian has no Node.js 26, which package.json demands.
 build/browser/installed: tests/browser/package.json tests/browser/package-lock.json
-	@command -v npm >/dev/null || .ci/install 'For the HTML pages' nodejs npm
-	$(Q)mkdir -p $(@D) && cp $^ $(@D) && cd $(@D) && npm ci --ignore-scripts --no-audit --no-fund && touch $(@F)
+	@command -v npm >/dev/null || { echo 'The tests of the HTML pages need Node.js 26 or later, with npm.' >&2; exit 1; }
+	$(Q)mkdir -p $(@D) && cp $^ $(@D) && cd $(@D) && npm ci --engine-strict --ignore-scripts --no-audit --no-fund && touch $(@F)
 
 .PHONY: test-browser
 test-browser: $(BIN) build/browser/installed
@@ -533,7 +540,7 @@ $(LINT)/analyze/%.ok: TIDY = $< -- $(LINT_FLAGS) -Xclang -analyzer-config -Xclan
 define tidy
 	@mkdir -p $(@D)
 	@$(CC) $(LINT_FLAGS) -MM -MP -MT $@ -MF $@.d $<
-	@clang-tidy --quiet $(TIDY) >$@.log 2>/dev/null || { cat $@.log; exit 1; }
+	@$(CLANG_TIDY) --quiet $(TIDY) >$@.log 2>/dev/null || { cat $@.log; exit 1; }
 	@touch $@
 endef
 $(LINT)/tidy/%.ok: % .clang-tidy Makefile
@@ -551,7 +558,7 @@ define HELP
   make test-medium     the rest of CI: each public runbook on its real server, sanitizers, old releases, lint of all files
   make test-long       run all other tests
 
-  make test-unit       unit tests; T=yaml selects by name; SAN=address,undefined or CC=clang selects another build
+  make test-unit       unit tests; T=yaml selects by name; SAN=address,undefined or CC=clang-22 selects another build
   make test-san        unit tests with the sanitizers for addresses and undefined behaviour
   make test-cases      complete outputs, tests/cases; T= selects by name, UPDATE=1 accepts the actual output
   make test-stdlib     the pure functions and effects of the library

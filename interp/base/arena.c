@@ -1,7 +1,5 @@
 #include "base/arena.h"
 
-#include <stdalign.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -38,7 +36,7 @@ void mem_die(const char *why) {
     _exit(failed_status);
 }
 
-static _Thread_local struct mem_leave on_none;
+static thread_local struct mem_leave on_none;
 
 struct mem_leave mem_on_none(struct mem_leave leave) {
     const struct mem_leave before = on_none;

@@ -47,9 +47,9 @@ char *mem_strdup(const char *s);
 void *mem_grow(void *list, size_t n, size_t *cap, size_t size);
 #define mem_push(list, n, cap) ((list) = mem_grow((list), (n), &(cap), sizeof *(list)), &(list)[(n)++])
 /* Prints the reason on standard error and ends the process with exit status 9. Use this function only if no caller can continue after the error. */
-_Noreturn void mem_die(const char *why);
+[[noreturn]] void mem_die(const char *why);
 /* Ends the process because memory ran out, unless mem_on_none has set a handler. quorate also calls mem_none when a library reports that memory ran out. */
-_Noreturn void mem_none(void);
+[[noreturn]] void mem_none(void);
 /* mem_on_none lets optional work fail when memory runs out, without ending the process. If memory then runs out on this thread, mem_none calls
  * fn(ud). fn must abort the work with longjmp and must not return. With fn == NULL, mem_none ends the process. mem_on_none returns the previous setting. */
 struct mem_leave {

@@ -5,7 +5,6 @@
 #include "base/arena.h"
 #include "base/buf.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct clock {

@@ -9,7 +9,6 @@
 #include "base/arena.h"
 #include "base/buf.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A text that positions refer to, such as the content of a file, an argument of the command line, or the response of a server. */

@@ -4,8 +4,6 @@
 
 #include "base/arena.h"
 
-#include <stdbool.h>
-
 struct map;
 
 struct map *map_new(struct arena *a);

@@ -4,8 +4,6 @@
 
 #include "base/arena.h"
 
-#include <stdbool.h>
-
 /* Returns a text as a word, or a part of a word, for a shell. Masks secrets, and makes control characters visible. */
 const char *quote_for_shell(struct arena *a, const char *text, bool is_first_word);
 

@@ -23,8 +23,6 @@
 #include "base/arena.h"
 #include "base/buf.h"
 
-#include <stdbool.h>
-
 enum {
     REDACT_MIN = 4,         /* in bytes. Masking a shorter value would hide much of the log */
     REDACT_MAX = 32 << 10,  /* maximum size of one secret in bytes */

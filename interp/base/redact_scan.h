@@ -3,7 +3,6 @@
 #ifndef BASE_REDACT_SCAN_H
 #define BASE_REDACT_SCAN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,7 +6,6 @@
 #include "base/buf.h"
 #include "base/sha256.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct output_stream {

@@ -25,7 +25,7 @@ enum { gzip_window = 15 + 16 }; /* selects the gzip format with any window size 
     X(archive_filter_bytes) X(archive_read_free) X(inflateInit2_) X(inflate) X(inflateReset) X(inflateEnd) X(archive_version_number) X(zlibVersion)
 
 struct library {
-#define X(name) __typeof__(&name) name;
+#define X(name) typeof(&name) name;
     ARCHIVE_FUNCTIONS(X)
 #undef X
 };

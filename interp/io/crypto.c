@@ -18,7 +18,7 @@ static const char no_libsodium[] = "quorate cannot load libsodium: install the p
     X(PKCS8_PRIV_KEY_INFO_free) X(OpenSSL_version)
 #define LIBSODIUM_FUNCTIONS(X) X(sodium_init) X(crypto_secretbox_open_easy) X(sodium_version_string)
 
-#define DECLARE(name) __typeof__(&name) name;
+#define DECLARE(name) typeof(&name) name;
 struct libcrypto {
     LIBCRYPTO_FUNCTIONS(DECLARE)
 };

@@ -4,8 +4,6 @@
 
 #include "base/arena.h"
 
-#include <stdbool.h>
-
 struct bytes {
     const unsigned char *data;
     size_t len;

@@ -13,7 +13,7 @@ void *linkage_open(const char *const *files);
 #define LINKAGE_FUNCTION(handle, name) (&(name))
 #else
 #include <dlfcn.h>
-#define LINKAGE_FUNCTION(handle, name) ((__typeof__(&(name)))dlsym(handle, #name))
+#define LINKAGE_FUNCTION(handle, name) ((typeof(&(name)))dlsym(handle, #name))
 #endif
 
 /* The CA certificates of this machine. NULL: use the default of libcurl. */

@@ -6,6 +6,7 @@
 #include <assert.h>
 #include <fcntl.h>
 #include <signal.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -67,9 +68,10 @@ static void on_alarm(uv_timer_t *h) {
 }
 
 static void *alloc_many(size_t n, size_t size) {
-    if (size && n > SIZE_MAX / size)
+    size_t bytes;
+    if (ckd_mul(&bytes, n, size))
         mem_none();
-    return mem_alloc(n * size);
+    return mem_alloc(bytes);
 }
 
 /* libuv gets its memory from mem_alloc, which ends the process with a message if memory runs out. So libuv never reports this error. */
@@ -77,7 +79,7 @@ __attribute__((constructor)) static void end_without_memory(void) {
     uv_replace_allocator(mem_alloc, mem_realloc, alloc_many, free);
 }
 
-_Noreturn static void no_means(void) {
+[[noreturn]] static void no_means(void) {
     mem_die("quorate cannot open more files or start more threads: check the limits with ulimit -n and ulimit -u\n"
             "      = the journal shows what each run has done. To continue a run: quorate runs, then quorate resume RUN");
 }

@@ -8,7 +8,6 @@
 
 #include "base/clock.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

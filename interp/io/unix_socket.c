@@ -1,7 +1,6 @@
 #include "io/unix_socket.h"
 
 #include <errno.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <sys/socket.h>
 #include <sys/un.h>

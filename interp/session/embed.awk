@@ -1,14 +1,9 @@
-# embed.awk: reads the output of sha256sum, and writes the C file that contains these files, each content once.
+# embed.awk: reads the output of sha256sum, and writes a C file for the folder build/, which contains these files, each content once.
 # embedded.h describes the result.
 
 BEGIN {
     print "/* Made by interp/session/embed.awk. */"
     print "#include \"session/embedded.h\"\n"
-    # .popsection restores the previous section. quorate assumes that the compiler does not notice a change of the section inside __asm__.
-    print "#define FILE_DATA(n, path)                                                                                        \\"
-    print "    __asm__(\".pushsection .rodata\\nembedded_\" #n \":\\n.incbin \\\"\" path \"\\\"\\n\"                              \\"
-    print "            \"embedded_\" #n \"_end:\\n.byte 0\\n.popsection\\n\");                                                   \\"
-    print "    extern const unsigned char embedded_##n[], embedded_##n##_end[] __attribute__((visibility(\"hidden\")))\n"
 }
 
 {
@@ -24,7 +19,7 @@ BEGIN {
 
 !(sum in first) {
     first[sum] = n
-    printf "FILE_DATA(%d, \"%s\");\n", n, $0
+    printf "static const unsigned char embedded_%d[] = {\n#embed \"../%s\" suffix(,)\n0};\n", n, $0
 }
 
 {
@@ -38,6 +33,6 @@ END {
         exit 1
     print "\nconst struct embedded_file embedded_files[] = {"
     for (i = 0; i < n; i++)
-        printf "    {\"%s\", embedded_%d, embedded_%d_end},\n", names[i], data[i], data[i]
+        printf "    {\"%s\", embedded_%d, embedded_%d + sizeof embedded_%d - 1},\n", names[i], data[i], data[i], data[i]
     print "    {0},\n};"
 }

@@ -37,7 +37,7 @@ static void copy_file(int from, int to) {
         at += n;
 }
 
-static _Noreturn void print_after_end(const struct quiet *q, int verdicts) {
+[[noreturn]] static void print_after_end(const struct quiet *q, int verdicts) {
     static const char killed[] = "quorate: the process has ended without a result. To see its runs: quorate runs\n";
     static const int signals[] = {SIGINT, SIGTERM, SIGHUP, SIGQUIT};
     char verdict = 0;

@@ -1,6 +1,5 @@
 #include "value/yaml_surrogates.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -55,7 +55,7 @@ static void write_result(const struct life *l, struct val *result) {
 }
 
 /* Rolls the run back if it can be, and ends the process. status: of the run, or no_status if it was not resumed. */
-static _Noreturn void finish(struct life *l, int status) {
+[[noreturn]] static void finish(struct life *l, int status) {
     struct arena *a = l->scene.trial->arena;
     struct val *result = val_map_new(a), *done = val_map_new(a);
     if (status != no_status)
@@ -76,7 +76,7 @@ static _Noreturn void finish(struct life *l, int status) {
     _exit(0);
 }
 
-static _Noreturn void die(struct life *l) {
+[[noreturn]] static void die(struct life *l) {
     redact_wipe(); /* a new process knows no secret */
     finish(l, l->is_undoing || l->way == BACK ? no_status : operator_resume(&l->scene));
 }

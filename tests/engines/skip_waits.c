@@ -20,7 +20,7 @@
 
 static int player = -1;
 static atomic_llong skipped_ms;
-static _Thread_local const uv_loop_t *turning; /* the loop that runs on this thread, or NULL */
+static thread_local const uv_loop_t *turning; /* the loop that runs on this thread, or NULL */
 
 /* Replaces the function of the C library for the program and all its libraries. */
 int clock_gettime(clockid_t id, struct timespec *t) {

@@ -17,5 +17,5 @@ builds() {
 	same "" find "new root" -type f
 }
 
-@test "clang builds the program, and make installs the files of the package" { builds CC=clang CFLAGS=-O2; }
+@test "clang builds the program, and make installs the files of the package" { builds CC=clang-22 CFLAGS=-O2; }
 @test "gcc builds the program with -O3" { builds CFLAGS=-O3; }

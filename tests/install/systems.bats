@@ -4,6 +4,8 @@
 
 load install
 
+compiler=$(command -v "$("$root/interp/packaging/libraries" cc)")
+
 setup_file() { copy_sources "$BATS_FILE_TMPDIR/sources"; }
 setup() { cd "$BATS_FILE_TMPDIR/sources" || return; }
 
@@ -27,7 +29,9 @@ works() {
 with_programs() {
 	local name
 	mkdir -p "$1"
-	for name in "${@:2}"; do ln -sf "$(PATH=/usr/bin command -v "$name")" "$1/$name"; done
+	for name in "${@:2}"; do
+		if [[ $name = gcc ]]; then ln -sf "$compiler" "$1/gcc"; else ln -sf "$(PATH=/usr/bin command -v "$name")" "$1/$name"; fi
+	done
 }
 
 need_userland() {
@@ -36,13 +40,14 @@ need_userland() {
 }
 
 @test "with musl, BusyBox and Fedora's name for Lua, make builds and installs a working program" {
+	[[ $compiler = */gcc* ]] || skip 'musl-gcc needs GCC 16'
 	need_userland
 	libraries=$("$root/tests/install/musl")
 	bin=$BATS_TEST_TMPDIR/bin
 	mkdir "$bin"
 	"$userland/usr/bin/busybox" --install -s "$bin"
-	with_programs "$bin" make musl-gcc "$(gcc -print-multiarch)-gcc" as ld ar pkg-config
-	PATH=$bin PKG_CONFIG_LIBDIR=$libraries/lib/pkgconfig \
+	with_programs "$bin" make musl-gcc gcc as ld ar pkg-config
+	REALGCC=gcc PATH=$bin PKG_CONFIG_LIBDIR=$libraries/lib/pkgconfig \
 		make SHELL="$bin/sh" CC=musl-gcc CFLAGS=-O0 WERROR=1 install PREFIX="$BATS_TEST_TMPDIR/usr"
 	readelf -l "$BATS_TEST_TMPDIR/usr/bin/quorate" | grep ld-musl
 	works "$BATS_TEST_TMPDIR/usr/bin/quorate"
@@ -69,6 +74,17 @@ need_userland() {
 			[[ $output = *'missing: Lua 5.4, jansson.'*$'\n'"    $command "* ]]
 		done
 	done
+}
+
+@test "an old compiler stops make, which names the versions, and is not its choice" {
+	cd "$BATS_TEST_TMPDIR"
+	mkdir bin
+	printf '%s\n' '#!/bin/sh' 'exec clang-22 -U__clang_major__ -D__clang_major__=21 "$@"' >bin/gcc
+	chmod +x bin/gcc
+	run -2 make -C "$BATS_FILE_TMPDIR/sources" CC="$PWD/bin/gcc"
+	[[ $output = *'missing: GCC 16 or clang 22.'* ]]
+	run -0 env PATH="$PWD/bin:$PATH" "$root/interp/packaging/libraries" cc
+	[[ $output != gcc ]]
 }
 
 @test "with another version of Lua, the advice for dnf does not repeat lua-devel" {

@@ -51,7 +51,7 @@ void made_load(struct app *c, struct arena *a, const struct made *m) {
 }
 
 /* Runs one life. Called in a child process. */
-_Noreturn static void live(struct trials *t, const struct made *m) {
+[[noreturn]] static void live(struct trials *t, const struct made *m) {
     struct app *c = &t->c;
     struct arena *a = arena_new();
     struct err *err = err_new(a);

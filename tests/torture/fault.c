@@ -17,7 +17,6 @@
 #include <pthread.h>
 #include <pwd.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
@@ -116,7 +115,7 @@ __attribute__((constructor)) static void begin(void) {
 
 /* Finds the real function at the first call. */
 #define NEXT(name, type)                                                                                                                              \
-    static __typeof__(type) *next;                                                                                                                    \
+    static typeof(type) *next;                                                                                                                        \
     if (!next)                                                                                                                                        \
         *(void **)(&next) = dlsym(RTLD_NEXT, name)
 
@@ -125,7 +124,7 @@ __attribute__((constructor)) static void begin(void) {
 extern void *__libc_malloc(size_t), *__libc_calloc(size_t, size_t), *__libc_realloc(void *, size_t), *__libc_memalign(size_t, size_t);
 
 /* No allocation fails inside getpwuid(). These tests are about quorate, not about the C library and its modules for user names (nsswitch.conf(5)). */
-static _Thread_local bool in_search;
+static thread_local bool in_search;
 
 struct passwd *getpwuid(uid_t uid) {
     NEXT("getpwuid", struct passwd *(uid_t));

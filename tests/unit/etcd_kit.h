@@ -2,7 +2,6 @@
 #ifndef UNIT_ETCD_KIT_H
 #define UNIT_ETCD_KIT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct etcd_kit;

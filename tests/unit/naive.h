@@ -4,7 +4,6 @@
 #ifndef TESTS_NAIVE_H
 #define TESTS_NAIVE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum { NAIVE_LIST = 4, NAIVE_STEPS = 24, NAIVE_FANS = 64, NAIVE_ITEMS = 96, NAIVE_RULES = 3 };

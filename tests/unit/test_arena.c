@@ -20,7 +20,7 @@ static void memory_is_zeroed_aligned_and_separate(void **state) {
     unsigned char *p[n];
     for (size_t i = 0; i < n; i++) {
         p[i] = arena_alloc(a, sizes[i]);
-        assert_int_equal((uintptr_t)p[i] % _Alignof(max_align_t), 0);
+        assert_int_equal((uintptr_t)p[i] % alignof(max_align_t), 0);
         for (size_t k = 0; k < sizes[i]; k++)
             assert_int_equal(p[i][k], 0);
         memset(p[i], (int)i + 1, sizes[i]);

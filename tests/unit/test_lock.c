@@ -362,7 +362,7 @@ static void over_http_one_of_two_runs_gets_the_lock_and_releases_it(void **state
     struct engines *e = engines_new(l, h, NULL);
     for (int i = 0; i < over_http; i++) {
         snprintf(path[i], sizeof path[i], "%s/%d.sock", dir, i);
-        snprintf(url[i], sizeof url[i], "unix://%s", path[i]);
+        snprintf(url[i], sizeof url[i], "unix://%s/%d.sock", dir, i);
         fakes[i] = fake_engine_start(path[i]);
         const char *endpoints[] = {url[i], NULL};
         engines_add(e, &(struct engine_spec){.name = nodes[i], .endpoints = endpoints});

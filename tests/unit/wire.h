@@ -10,8 +10,6 @@
 #ifndef UNIT_WIRE_H
 #define UNIT_WIRE_H
 
-#include <stdbool.h>
-
 struct wire;
 
 struct wire_spec {

@@ -105,7 +105,7 @@ static void on_stored(struct screen *s, const struct event *e, const struct run 
 }
 
 /* The child has its own process group, so that it gets each Ctrl-C once, from the drill. */
-static _Noreturn void be_child(const struct drill *d, struct child_spec spec, pid_t parent, int text_fd, int data_fd) {
+[[noreturn]] static void be_child(const struct drill *d, struct child_spec spec, pid_t parent, int text_fd, int data_fd) {
     const int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
     setpgid(0, 0);
     handle_signals(SIG_DFL);

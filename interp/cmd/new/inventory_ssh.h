@@ -4,8 +4,6 @@
 
 #include "base/arena.h"
 
-#include <stdbool.h>
-
 struct inventory_options {
     const char *kept;    /* each word has a space after it */
     const char *dropped; /* the options that a site cannot have, each after a space and without its value */

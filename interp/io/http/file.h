@@ -2,7 +2,6 @@
 #ifndef IO_HTTP_FILE_H
 #define IO_HTTP_FILE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -21,7 +21,7 @@
 #undef curl_multi_setopt
 
 struct curl {
-#define X(name) __typeof__(&name) name;
+#define X(name) typeof(&name) name;
     CURL_FUNCTIONS(X)
 #undef X
 };

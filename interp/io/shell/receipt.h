@@ -2,8 +2,6 @@
 #ifndef IO_SHELL_RECEIPT_H
 #define IO_SHELL_RECEIPT_H
 
-#include <stdbool.h>
-
 struct shells;
 struct shell_job;
 

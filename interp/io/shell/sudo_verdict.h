@@ -8,8 +8,6 @@
 
 #include "base/arena.h"
 
-#include <stdbool.h>
-
 /* Call this before a fork. */
 void sudo_verdicts_share(void);
 void sudo_note_acceptance(const char *password);

@@ -2,7 +2,6 @@
 #ifndef IO_SSH_CAUSE_H
 #define IO_SSH_CAUSE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum ssh_cause {

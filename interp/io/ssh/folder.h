@@ -5,7 +5,6 @@
 
 #include "base/arena.h"
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 struct ssh_folder {

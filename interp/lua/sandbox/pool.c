@@ -27,7 +27,7 @@ struct block {
 struct chunk {
     struct chunk *next;
     size_t used, size; /* bytes of data */
-    _Alignas(max_align_t) char data[];
+    alignas(max_align_t) char data[];
 };
 
 struct pool {

@@ -24,7 +24,6 @@
 #include "base/err.h"
 #include "value/val.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct lua_State;
