@@ -360,8 +360,8 @@ cases:
         stdout: >-
           {"position": 80000000, "check": "true", "seconds": 3, "folder": "/side",
           "data": "/side/data", "socket": "/tmp/side", "databases": ["shop"],
-          "rows": ["1 8 0 shop"]}
-      state.pg_restore_objects: { stdout: '{"databases": ["shop"], "rows": ["1 9 0 shop"]}' }
+          "rows": ["1 8 shop"]}
+      state.pg_restore_objects: { stdout: '{"databases": ["shop"], "rows": ["1 9 shop"]}' }
     expect:
       order: [side.load, report, decide, finish, "fence[db1]", exchange, promote, "rejoin[db2]"]
       never: [discard, mark, fetch, replay, unlock, count, doubt, queue]

@@ -96,11 +96,11 @@ cases:
       state.pg_tested_backups:
         stdout: "now\t1700003600\ntool\tdumps\ndump_folder\t/d\nroom\t900000\n\
           dump\tshop.sql\t1700000000\t+0000\t5000\tplain\t\t\t\n"
-      production: { stdout: '{"databases": ["shop"], "rows": ["1 900 0 shop"]}' }
+      production: { stdout: '{"databases": ["shop"], "rows": ["1 900 shop"]}' }
       report:
         stdout: >-
           {"seconds": 4, "check": "true", "folder": "/f", "socket": "/s", "databases": ["shop"],
-          "rows": ["1 800 0 shop"]}
+          "rows": ["1 800 shop"]}
     expect:
       order: [production, side.load, report, age, passed, remove]
       never: [mark, side.fetch, side.replay]
@@ -110,7 +110,7 @@ cases:
     set: *dumps
     mock:
       <<: *loads
-      production: { stdout: '{"databases": ["shop"], "rows": ["1 9000 0 shop"]}' }
+      production: { stdout: '{"databases": ["shop"], "rows": ["1 9000 shop"]}' }
     expect: { exit: 1, message: production has about 9000, order: [remove], never: [passed] }
 
   - name: no failed step lets a test of dumps pass

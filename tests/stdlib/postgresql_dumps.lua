@@ -94,18 +94,26 @@ test("a dump that was written until after the target is a doubt", function()
   same(nil, doubt "2027-01-05 03:00Z")
 end)
 
-test("a table or large objects of which the dumps have nothing are a doubt, but a few new rows are none", function()
-  local function doubt(purpose, ...)
+test("a table that the dumps lack, or its rows, owner or rights, is a doubt. A test accepts new or unlogged rows", function()
+  local function doubt(purpose, copied, present)
     local _, plan = choose({ purpose = purpose }, file "a.sql")
-    local function objects(...)
-      return { rows = list { "2 90 0 a" }, databases = list { "a" }, filled = list { ... }, seconds = 1 }
+    local function objects(line)
+      return { rows = list { "2 90 a" }, databases = list { "a" }, tables = list { "90 -or a.public.orders", line }, seconds = 1 }
     end
     plan.size, plan.age = "1 kB", "1 s"
-    return loaded.judge(plan, objects "90 a.public.orders", objects("95 a.public.orders", ...)).doubts[1]
+    return loaded.judge(plan, objects(copied), objects(present)).doubts[1]
   end
-  has(doubt("restore", "300 a.public.users"), ": a.public.users.")
-  has(doubt("test", "1 a.pg_catalog.pg_largeobject"), "the large objects of a")
-  same(nil, doubt("test", "9 a.public.queue"))
+  has(doubt("test", "0 - a.public.users", "10 - a.public.users"), ": a.public.users.")
+  has(doubt("test", nil, "0 - a.public.users"), ": a.public.users.")
+  has(doubt("test", nil, "1 - a.pg_catalog.pg_largeobject"), "the large objects of a")
+  for _, marks in ipairs { "o", "r" } do
+    has(doubt("test", "5 -" .. marks .. " a.public.users", "5 -or a.public.users"), "rights of a.public.users")
+  end
+  for _, present in ipairs { "9 - a.public.queue", "900 -u a.public.queue" } do
+    same(nil, doubt("test", "0 - a.public.queue", present))
+    has(doubt("restore", "0 - a.public.queue", present), "a.public.queue")
+  end
+  same(nil, doubt("restore", "5 -or a.public.users", "0 - a.public.users"))
 end)
 
 test("`before` uses the zone of the machine", function()
@@ -198,13 +206,12 @@ test("a database with a tenth of its rows fails, and one without a dump warns, u
     local result = loaded.judge(plan, report, objects(present))
     return #result.faults .. " " .. #result.doubts
   end
-  same("0 0", judge({ "2 100 0 a", "0 0 0 postgres" }, { "2 1000 0 a", "0 0 0 postgres" }))
-  same("1 0", judge({ "2 99 0 a" }, { "2 1000 0 a" }))
-  same("0 0", judge({ "2 0 0 a" }, { "2 9 0 a" }))
-  same("0 1", judge({ "2 900 0 a" }, { "2 1000 2 a" }))
-  same("0 1", judge({ "1 900 0 a" }, { "2 1000 0 a" }))
-  same("0 1", judge({ "2 900 0 a" }, { "2 1000 0 a", "1 5 0 b" }))
-  same("1 0", judge({ "2 900 0 backup" }, { "2 1000 0 a" }))
+  same("0 0", judge({ "2 100 a", "0 0 postgres" }, { "2 1000 a", "0 0 postgres" }))
+  same("1 0", judge({ "2 99 a" }, { "2 1000 a" }))
+  same("0 0", judge({ "2 0 a" }, { "2 9 a" }))
+  same("0 1", judge({ "1 900 a" }, { "2 1000 a" }))
+  same("0 1", judge({ "2 900 a" }, { "2 1000 a", "1 5 b" }))
+  same("1 0", judge({ "2 900 backup" }, { "2 1000 a" }))
 end)
 
 H.run()

@@ -7,12 +7,12 @@ local most_named = 5
 
 local function name_all(one, many, names) return text.plural(#names, one, many) .. " " .. text.names(names, 20) end
 
--- → database → { tables, rows, granted }
+-- → database → { tables, rows }
 local function read_rows(objects)
   local sizes = {}
   for _, line in ipairs(objects.rows or {}) do
-    local tables, rows, granted, name = string.match(line, "^(%d+) (%d+) (%d+) (.*)$")
-    if name then sizes[name] = { tables = tonumber(tables), rows = tonumber(rows), granted = tonumber(granted) } end
+    local tables, rows, name = string.match(line, "^(%d+) (%d+) (.*)$")
+    if name then sizes[name] = { tables = tonumber(tables), rows = tonumber(rows) } end
   end
   return sizes
 end
@@ -40,12 +40,11 @@ local function list_undumped(report, production)
   end)
 end
 
--- → the sentences on databases with far too few rows, on those that lack tables, and on those that lack their rights
+-- → the sentences on databases with far too few rows, and on those that lack tables
 local function compare_sizes(report, production, undumped)
-  local own, small, partial, ownerless = read_rows(report), list{}, list{}, list{}
+  local own, small, partial = read_rows(report), list{}, list{}
   for name, present in pairs(read_rows(production)) do
     local loaded = not contains(undumped, name) and own[name] or present
-    if present.granted > 0 and loaded.granted == 0 and loaded.tables > 0 then ownerless[#ownerless + 1] = name end
     if loaded.rows < present.rows // 10 then
       small[#small + 1] = "The dump of " .. name .. " has " .. loaded.rows .. text.plural(loaded.rows, " row", " rows") ..
         ", but production has about " .. present.rows .. "."
@@ -54,24 +53,36 @@ local function compare_sizes(report, production, undumped)
         " tables."
     end
   end
-  return take(small, most_named), take(partial, most_named), ownerless[1] and "In the dump of " ..
-    text.few_names(ownerless) .. ", no table has its owner or its rights. Omit --no-owner and --no-privileges."
+  return take(small, most_named), take(partial, most_named)
 end
 
--- The tables that production has with rows, and the copy has not. A queue can get a few rows after the dump.
-local function describe_emptied(report, production, undumped)
-  local function read(line) return string.match(line, "^(%d+) (.*)$") end
-  local is_filled, names = {}, list{}
-  for _, line in ipairs(report.filled or {}) do is_filled[select(2, read(line)) or ""] = true end
-  for _, line in ipairs(production.filled or {}) do
-    local rows, name = read(line)
-    local owner = string.match(name or "", "^(.*)%.pg_catalog%.pg_largeobject$")
-    local is_told = any(undumped, function(database) return string.sub(name or "", 1, #database + 1) == database .. "." end)
-    if name and not is_filled[name] and not is_told and (owner or tonumber(rows) >= 10) then
-      names[#names + 1] = owner and "the large objects of " .. owner or name
+local function read_tables(objects)
+  return filter(map(objects.tables or list{}, function(line)
+    local rows, marks, name = string.match(line, "^(%d+) %-(%a*) (.*)$")
+    return { rows = tonumber(rows), name = name, marks = marks }
+  end), "name")
+end
+
+-- A restore asks about each table. A nightly test must not warn of a queue that has got a few rows since the dump.
+-- → a sentence on the tables of which the copy has nothing, and one on those without their owner or rights
+local function compare_tables(plan, report, production, undumped)
+  local own, lacking, ownerless = {}, list{}, list{}
+  for _, one in ipairs(read_tables(report)) do own[one.name] = one end
+  for _, present in ipairs(read_tables(production)) do
+    local loaded, owner = own[present.name], string.match(present.name, "^(.*)%.pg_catalog%.pg_largeobject$")
+    local function lacks(mark) return string.find(present.marks, mark) and not string.find(loaded.marks, mark) end
+    local counts = plan.purpose ~= "test" and present.rows > 0 or present.rows >= 10 and not string.find(present.marks, "u")
+    if not any(undumped, function(database) return string.sub(present.name, 1, #database + 1) == database .. "." end) then
+      if not loaded or counts and loaded.rows == 0 then
+        lacking[#lacking + 1] = owner and "the large objects of " .. owner or present.name
+      elseif lacks "o" or lacks "r" then
+        ownerless[#ownerless + 1] = present.name
+      end
     end
   end
-  return names[1] and "Production has data that the dumps lack completely: " .. text.names(names, 10) .. "." or nil
+  return lacking[1] and "Production has data that the dumps lack completely: " .. text.names(lacking, 10) .. ".",
+    ownerless[1] and "The dumps lack the owner or the rights of " .. text.names(ownerless, 10) .. ", so clients can be " ..
+      "refused. Omit --no-owner and --no-privileges."
 end
 
 local function describe_undumped(report, production, undumped)
@@ -108,20 +119,19 @@ end
 function lib.judge(plan, report, production)
   production = production or {}
   local undumped, own = list_undumped(report, production), read_rows(report)
-  local small, partial, ownerless = compare_sizes(report, production, undumped)
+  local small, partial = compare_sizes(report, production, undumped)
+  local lacking, ownerless = compare_tables(plan, report, production, undumped)
   local faults, doubts = concat(plan.dumps.faults, lib.list_errors(plan, report), small), copy(plan.dumps.doubts)
   local with_tables = keys(filter(read_rows(production), function(size) return size.tables > 0 end))
   local has_nothing = with_tables[1] and all(with_tables, function(name) return contains(undumped, name) end)
   if undumped[1] then table.insert(has_nothing and faults or doubts, describe_undumped(report, production, undumped)) end
   local unread = production.unusable or {}
-  doubts[#doubts + 1] = describe_emptied(report, production, undumped)
+  doubts = concat(doubts, lacking and list{ lacking } or partial) -- the lists of tables have a limit
   doubts[#doubts + 1] = ownerless
   doubts[#doubts + 1] = unread[1] and "quorate could not compare a dump, because in production " .. unread[1] .. "." or nil
   doubts[#doubts + 1] = plan.dumps.has_production and not production.rows and "quorate could not read the databases of " ..
     "production, so one can lack a dump." or nil
-  if plan.purpose == "test" then
-    doubts = concat(doubts, partial)
-  else
+  if plan.purpose ~= "test" then
     doubts[#doubts + 1] = not any(own, function(size) return size.rows > 0 end) and "The dumps have no row." or nil
     faults[#faults + 1] = (report.errors or {})[1] and "To load the dumps again after a correction, start a new run." or nil
     doubts[#doubts + 1] = plan.dumps.is_old and "The newest dump is " .. plan.age .. " old." or nil
@@ -130,7 +140,7 @@ function lib.judge(plan, report, production)
     return name .. " (" .. size.rows .. text.plural(size.rows, " row)", " rows)")
   end))
   return { faults = faults, doubts = doubts, lacking = undumped,
-           remarks = concat(plan.purpose == "test" and list{} or partial, list_remarks(plan, report, production)),
+           remarks = list_remarks(plan, report, production),
            summary = "The dumps " .. plan.backup.label .. " (" .. plan.size .. ", " .. plan.age .. " old) have " ..
              (sizes[1] and text.names(sizes, 10) or "no table") .. ". Their load took " .. text.span(report.seconds) .. "." ..
              (plan.dumps.laggard and " The oldest one is " .. plan.dumps.laggard .. "." or "") }

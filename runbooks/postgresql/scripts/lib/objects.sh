@@ -9,22 +9,23 @@ ask_each() {
   done
 }
 
-# add_rows CLIENT MOST: adds the roles, a line "TABLES ROWS GRANTED DATABASE" for each database, and a line "ROWS DATABASE.TABLE"
-# for the MOST largest tables. The rows are the planner's estimate, which costs no scan. GRANTED counts the tables with another
-# owner or with rights. A dump lacks the tables of extensions.
+# add_rows CLIENT MOST: adds the roles, a line "TABLES ROWS DATABASE" for each database, and a line "ROWS -MARKS DATABASE.TABLE"
+# for the MOST largest tables. The marks: o has an owner other than postgres, r has rights, u is unlogged. The rows are the
+# planner's estimate, which costs no scan. A dump lacks the tables of extensions.
 add_rows() {
   add_lines roles "$("$1" -d postgres -c 'select quote_ident(rolname) from pg_roles where oid >= 16384 order by 1')"
   add_lines with_password "$("$1" -d postgres -c 'select quote_ident(rolname) from pg_authid
     where oid >= 16384 and rolpassword is not null order by 1' 2>/dev/null)"
-  tables="select c.oid, relname, relnamespace, relowner, relacl,
+  tables="select c.oid, relname, relnamespace, relowner, relacl, relpersistence,
       case when reltuples > 0 then reltuples::int8 else pg_catalog.pg_stat_get_live_tuples(c.oid) end as n
-    from pg_catalog.pg_class as c where relkind = 'r' and relpersistence = 'p'
+    from pg_catalog.pg_class as c where relkind = 'r' and relpersistence <> 't'
       and not exists (select from pg_catalog.pg_depend where objid = c.oid and deptype = 'e')"
-  add_lines rows "$(ask_each "$1" "select count(*) || ' ' || coalesce(sum(n), 0) || ' '
-    || count(*) filter (where relowner <> 10 or relacl is not null) || ' ' || current_database()
-    from ($tables) as t where oid >= 16384")"
-  add_lines filled "$(ask_each "$1" "select n || ' ' || current_database() || '.' || relnamespace::regnamespace || '.' || relname
-    from ($tables) as t where n > 0 and (oid >= 16384 or relname = 'pg_largeobject')" | sort -k 1,1nr -k 2 | head -n "$2")"
+  add_lines rows "$(ask_each "$1" "select count(*) || ' ' || coalesce(sum(n), 0) || ' ' || current_database()
+    from ($tables) as t where oid >= 16384 and relpersistence = 'p'")"
+  add_lines tables "$(ask_each "$1" "select concat(n, ' -', case when relowner <> 10 then 'o' end,
+      case when oid >= 16384 and relacl <> pg_catalog.acldefault('r', relowner) then 'r' end, nullif(relpersistence, 'p'), ' ',
+      current_database(), '.', relnamespace::regnamespace, '.', relname)
+    from ($tables) as t where oid >= 16384 or relname = 'pg_largeobject' and n > 0" | sort -k 1,1nr -k 3 | head -n "$2")"
 }
 
 # add_objects CLIENT: the function CLIENT runs psql. Adds the databases, those that are unusable, and what a restore loses.
