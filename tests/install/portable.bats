@@ -106,7 +106,7 @@ check_archive() {
 @test "without libcurl and libarchive, the first line of the normal program's error names the package" {
 	new_root
 	cp "$QUORATE" normal
-	ldd normal | grep -oE '/\S+' | xargs cp -L --parents -t .
+	LD_LIBRARY_PATH=/lib/$(uname -m)-linux-gnu ldd normal | grep -oE '/\S+' | xargs cp -L --parents -t .
 	echo '{ site: one, nodes: { node1: { engine: "unix:///none.sock" } } }' >one.yaml
 	for words in {diagnose,unlock,'plan swarm/recover-quorum'}' --site one.yaml' 'new site - --from unix:///none.sock'; do
 		# shellcheck disable=SC2086 # several words
