@@ -161,7 +161,7 @@ static const char *part_missing(struct arena *a, const struct runbook *rb, const
     for (size_t i = 0; i < rb->nparts; i++) {
         const struct part *p = &rb->parts[i];
         if (p->reading && !model_has(spec->state, p->name))
-            return arena_printf(a, "only quorate plan %s runs its readings", rb->name);
+            return "only its plan runs its readings";
         if (!model_has(spec->state, p->name))
             return arena_printf(a, "state.%s was not observed", p->name);
         for (size_t k = 0; !p->reading && spec->parts && k < spec->nparts; k++) {

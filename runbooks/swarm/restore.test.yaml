@@ -31,6 +31,7 @@ cases:
     expect: { exit: 1, message: address, never: [unlock] }
 
   - name: if the missing volumes cannot be blocked, the restored engine never starts
+    set: { backup.volumes: [{ stack: shop, name: shop_db }] }
     fail: { block: failed }
     expect: { exit: 1, never: [stop, start] }
 

@@ -215,6 +215,7 @@ steps:
       services: ${{ count(vars.new_swarm.services or {}) > 0 and vars.new_swarm.services or nil }}
 
   - id: block
+    if: state.backup.volumes == nil or count(state.backup.volumes) > 0
     uses: swarm.block_volumes
     with:
       node: ${{ inputs.node }}
@@ -329,7 +330,7 @@ always:
   - id: volumes
     if: steps.start.ok
     uses: swarm.name_new_volumes
-    with: { node: "${{ inputs.node }}", root: "${{ steps.stop.outputs.root }}" }
+    with: { node: "${{ inputs.node }}" }
 
 postconditions:
   - id: no-problem

@@ -31,4 +31,4 @@ state:
   backup:
     { file: /backups/swarm.tgz, found: true, readable: true, why: "/backups/swarm.tgz: tar.gz, 40 entries, a backup of swarm 20.10.24", kind: swarm, format: tar.gz,
       encrypted: false, version: 20.10.24, engine: 20.10.24, cluster_id: w0rldw0rldw0rldw0rldw0rld, node: node1, address: 10.0.0.1, unlock_key: false,
-      age: 86400, bytes: 40000, entries: 40, manifest: true }
+      age: 86400, bytes: 40000, entries: 40, manifest: true, volumes: [] }

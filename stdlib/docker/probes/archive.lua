@@ -60,7 +60,7 @@ return probe {
     if m then
       r.manifest, r.kind, r.version, r.cluster_id, r.node, r.address = true, m.kind or r.kind, m.version or r.version, m.cluster_id, m.node, m.address
       r.engine, r.unlock_key, r.engine_id, r.services = m.engine, m.autolock == true, m.engine_id, m.services
-      r.volumes = type(m.volumes) == "table" and m.volumes[1] and m.volumes or nil
+      r.volumes = type(m.volumes) == "table" and (m.volumes[1] and m.volumes or list{}) or nil
       r.replica, r.http_port, r.https_port = m.replica, m.http_port, m.https_port
       if type(m.created) == "number" then r.made, r.age = m.created, math.max(0, (ctx.now() - m.created) / 1000) end
     end

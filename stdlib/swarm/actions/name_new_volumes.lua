@@ -11,10 +11,9 @@ stat -c '%Y %n' -- * | awk -v since="$since" '$1 >= since { print $2 }'
 
 return action {
   summary  = "Name the services that have started on a new volume since this run has restored the swarm folder of their node",
-  describe = "look for services that have started with an empty volume on ${node}",
+  describe = "look for services with empty volumes on ${node}",
   timeout  = "2m",
-  inputs   = { node = { type = "node", required = true, description = "the restored manager" },
-               root = { type = "string", required = true, description = "DockerRootDir of its engine" } },
+  inputs   = { node = { type = "node", required = true, description = "the restored manager" } },
   outputs  = { kept = { type = "string", description = "a line for each such service" } },
   changes  = list{},
   on_unknown = "again",
@@ -22,9 +21,11 @@ return action {
   effect = function() return { kept = "" } end,
 
   run = function(ctx, with)
-    local argv = list{ "sh", "-c", new_script, "quorate", with.root, control.unpacked(ctx, with.root) .. ".before" }
-    local new, tasks = ctx.exec{ argv = argv, on = with.node, timeout = 30, reads = true }, task_data.read(ctx, with.node)
-    if not new.ok or not tasks then
+    local info, tasks = ctx.docker(with.node):get("/info", { timeout = 10 }), task_data.read(ctx, with.node)
+    local root = info.ok and info.body.DockerRootDir
+    local argv = root and list{ "sh", "-c", new_script, "quorate", root, control.unpacked(ctx, root) .. ".before" }
+    local new = argv and ctx.exec{ argv = argv, on = with.node, timeout = 30, reads = true }
+    if not (new and new.ok and tasks) then
       return { kept = "quorate could not check whether services on " .. with.node .. " have started with empty volumes" }
     end
     local sentences = map(tasks, function(task)

@@ -72,7 +72,7 @@ return action {
   changes  = list{},
   needs    = { "swarm" },
   destroys = "all changes of the swarm since the backup, once the folder is put in place; the node's current swarm folder is kept under another name",
-  losses   = { { text = "all changes of the swarm since the backup" } },
+  losses   = { { text = "the swarm's later changes" } },
   on_unknown = "again",
   membership = "swarm",
 

@@ -12,7 +12,7 @@ function lib.describe_origin(s, name)
   local services = seen(s, "services")
   local volumes = concat(list{}, table.unpack(map(values(filter(services or {}, "stack_volumes")), "stack_volumes")))
   return { engine_id = (s.engines[name] or {}).engine_id, services = services and take(keys(services), most_names),
-           volumes = volumes[1] and volumes }
+           volumes = next(services or {}) and volumes } -- without a quorum, the services are empty
 end
 
 -- Without a shell, the certificate with the ID of the swarm is unreadable.
