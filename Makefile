@@ -200,6 +200,7 @@ $(MAKE) CC=$(CLANG) VARIANT=$(TRIPLET) OBJCOPY=$(TRIPLET)-objcopy SYSROOT="$$roo
 endef
 ifeq ($(origin SYSROOT),command line)
 CROSS_FLAGS := --target=$(TRIPLET) --sysroot=$(SYSROOT) -B$(SYSROOT)/usr/lib/$(TRIPLET)
+override LDFLAGS += --gcc-install-dir=$(dir $(shell $(TRIPLET)-gcc -print-libgcc-file-name))
 override CPPFLAGS += $(CROSS_FLAGS)
 override LDFLAGS += $(CROSS_FLAGS)
 endif
