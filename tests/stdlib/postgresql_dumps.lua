@@ -14,7 +14,8 @@ local day, now = 86400, 1799150400 -- 2027-01-05 12:00 UTC
 local function file(path, o)
   o = o or {}
   return table.concat({ "dump", path, math.floor(now - (o.days or 0.4) * day), o.zone or "+0000", o.bytes or 1000,
-                        o.kind or "plain", o.database or "", o.created or "", o.tables and "yes" or "" }, "\t")
+                        o.kind or "plain", o.database or "", o.created or "",
+                        o.tables == true and "yes" or o.tables or "" }, "\t")
 end
 
 local function read(...)
@@ -92,6 +93,9 @@ test("a dump that was written until after the target is a doubt", function()
   local function doubt(before) return select(2, choose({ before = before }, file "a_20270105_0200.sql")).dumps.doubts[1] end
   has(doubt "2027-01-05 02:10Z", "after the target")
   same(nil, doubt "2027-01-05 03:00Z")
+  local abroad = file("a.dump", { kind = "archive", database = "a", created = "2027-01-04 21:23:00" })
+  has(select(2, choose({ before = "2027-01-05 02:20Z" }, abroad)).dumps.doubts[1], "after the target")
+  same(nil, select(2, choose({ before = "2027-01-04 09:00Z" }, file "a_20270103.sql")).dumps.doubts[1])
 end)
 
 test("a table that the dumps lack, or its rows, owner or rights, is a doubt. A test accepts new or unlogged rows", function()
@@ -159,6 +163,36 @@ test("a small dump of the same night is left out, and one that has shrunk is a d
   local function doubt(...) return select(2, choose({}, ...)).dumps.doubts[1] end
   has(doubt(file("a-20270105.sql", { bytes = 50 }), file("a-20270104.sql", { days = 1.4 })), "tenth")
   has(doubt(file("a-Mon.sql", { days = 0, bytes = 990 }), file("a-Tue.sql", { days = 0 })), "can be older")
+end)
+
+test("a dump of the schema replaces no dump with rows, whatever their kinds, sizes and times", function()
+  local function dump(path, kind, tables, days) return file(path, { kind = kind, tables = tables, days = days }) end
+  same("-=all.sql a?a.sql", (choose({}, dump("all.sql", "cluster", true, 0.4), dump("a.sql", "plain", "schema", 0.3))))
+  same("-=all.sql a=a.sql", (choose({}, dump("all.sql", "cluster", "schema", 0.3), dump("a.sql", "plain", true, 0.4))))
+  local loads, plan = choose({}, dump("schema/a.sql", "plain", "schema", 0.3), dump("a.sql", "plain", true, 0.4))
+  same("a=a.sql", loads)
+  same(nil, plan.dumps.doubts[1])
+end)
+
+test("a restore names each file that can be a dump and is left out, and a test fails if the server has its database", function()
+  local function plan(o, ...) return select(2, choose(o, file "a.sql", ...)).dumps end
+  has(plan({}, file("wiki.dump", { kind = "open" })).doubts[1], "wiki.dump")
+  local broken = file("wiki.dump", { kind = "other" })
+  has(plan({}, broken).doubts[1], "wiki.dump")
+  has(plan({ purpose = "test", databases = { "a", "wiki" } }, broken).faults[1], "wiki.dump")
+  local foreign = plan({ purpose = "test", databases = { "a" } }, broken)
+  same(0, #foreign.faults + #foreign.doubts)
+  same(nil, plan({}, file("databases.sql", { kind = "other" }), file("job.log", { kind = "other" })).doubts[1])
+end)
+
+test("dumps from before and after the installation of the server are a doubt", function()
+  local function doubt(installed)
+    local roles = file("roles-20270105.sql", { kind = "roles", days = 0.1 })
+    return select(2, choose({}, "system\t" .. (installed << 32), file "a-20270105.sql", roles)).dumps.doubts[1]
+  end
+  has(doubt(now - day // 4), "roles-20270105.sql is newer than the installation")
+  same(nil, doubt(now - day))
+  same(nil, doubt(now))
 end)
 
 test("a dump of the schema hides neither the data nor an empty file", function()

@@ -11,7 +11,7 @@ local is_dump = { archive = true, create = true, plain = true, cluster = true, r
 function lib.read_row(field)
   return { path = field[2], changed = tonumber(field[3]), zone = field[4], bytes = tonumber(field[5]), kind = field[6],
            database = field[7] ~= "" and field[7] or nil, created = field[8] ~= "" and field[8] or nil,
-           has_tables = field[9] == "yes" or nil }
+           has_tables = (field[9] or "") ~= "" or nil, is_schema = field[9] == "schema" or nil }
 end
 
 -- ---- the time of each file
@@ -51,6 +51,7 @@ local function add_times(files, now)
     if not time and file.date then time, only_day = find_time_in_path(file, file.date, orders) end
     file.is_dated = time ~= nil and time < now + day
     file.time = file.is_dated and time or file.changed
+    file.has_clock = file.is_dated and not only_day
     file.when = file.is_dated and only_day or times.format_time(file.time)
   end
   local is_copied = any(files, function(file) return is_dump[file.kind] and file.changed > file.time + 2 * day end)
@@ -70,7 +71,8 @@ local function find_subject(file, known, only)
   return "database " .. file.database
 end
 
--- A file that is no dump counts if its series has one. So does an empty one with the name of a dump, such as shop.sql.gz.
+-- A file that is no dump counts if its series has one. So does one with the name of a dump, such as shop.sql.gz, if it is
+-- empty or the server has this database.
 local function add_subjects(files, known, only)
   local owners = {}
   for _, file in ipairs(sorted(filter(files, function(one) return is_dump[one.kind] end), "rank")) do
@@ -78,12 +80,13 @@ local function add_subjects(files, known, only)
     owners[file.series] = file.subject
   end
   for _, file in ipairs(filter(files, function(one) return not one.is_good end)) do
-    file.subject = owners[file.series] or file.kind ~= "other" and names.is_named_like_dump(file.series) and
-      find_subject(file, known, only) or nil
+    local subject = names.is_named_like_dump(file.series) and find_subject(file, known, file.kind ~= "other" and only or nil)
+    file.subject = owners[file.series] or (file.kind ~= "other" or contains(known, file.database or "")) and subject or nil
   end
 end
 
--- → the files that count, the newest first. `databases`: those of the server. `checked`: restore_database.
+-- → the files that count, the newest first, and the others that can be dumps. `databases`: those of the server.
+-- `checked`: restore_database.
 function lib.list_files(found, databases, checked)
   local files = map(filter(found.dumps, function(file) return file.kind ~= "open" end), function(file)
     file = copy(file)
@@ -95,7 +98,12 @@ function lib.list_files(found, databases, checked)
   add_subjects(files, concat(own, list{ checked }), checked or not own[2] and own[1] or nil)
   -- An archive also has the owner and the settings of its database.
   local by_kind = sorted(sorted(filter(files, "subject"), "path"), function(file) return file.kind == "plain" and 1 or 0 end)
-  return sorted(by_kind, function(file) return -file.rank end)
+  -- Debian's pg_backupcluster writes databases.sql, which only creates them.
+  local unused = filter(files, function(file)
+    return not file.subject and file.database and not string.find("/" .. file.path, "/databases%.sql$")
+  end)
+  return sorted(by_kind, function(file) return -file.rank end),
+    concat(filter(found.dumps, function(file) return file.kind == "open" end), unused)
 end
 
 -- ---- the choice
@@ -113,8 +121,11 @@ local function list_heads(files)
   end)
 end
 
+local function has_rows(file) return file.has_tables and not file.is_schema end
+
 -- A job can also dump the schema or one table, into a series of its own.
 local function choose_good(heads)
+  if any(heads, has_rows) then heads = filter(heads, function(file) return not file.is_schema end) end
   local rivals = filter(heads, function(file) return file.rank > heads[1].rank - day - night end)
   return find(rivals, function(file) return not any(rivals, function(other) return is_tiny_beside(file, other) end) end)
 end
@@ -131,7 +142,7 @@ local function add_alternatives(choice, good, heads)
   end) or nil
   choice.undated = file.is_ranked and find(good, function(other) return not other.is_ranked and not other.is_partial end) or nil
   choice.rival = find(heads, function(other)
-    return names.name_job(other.series) ~= names.name_job(file.series) and not is_tiny_beside(other, file)
+    return names.name_job(other.series) ~= names.name_job(file.series) and not (other.is_schema or is_tiny_beside(other, file))
   end)
 end
 
@@ -150,13 +161,17 @@ local function choose_for_subject(files, is_pinned)
   return choice
 end
 
+local function is_better(whole, file)
+  if whole.is_schema and has_rows(file) or file.is_schema and has_rows(whole) then return file.is_schema == true end
+  return whole.time >= file.time and not is_tiny_beside(whole, file)
+end
+
 local function order_loads(choices)
   local whole, roles, loads = choices.cluster, choices.roles, list{}
   whole, roles = whole and whole.file and whole, roles and roles.file and roles
   for subject, choice in pairs(choices) do
-    local is_covered = whole and choice.file and not choice.is_pinned and
-      (whole.is_pinned or whole.file.time >= choice.file.time and not is_tiny_beside(whole.file, choice.file))
-    local is_too_new = is_covered and choice.file.time > whole.file.time
+    local is_covered = whole and choice.file and not choice.is_pinned and (whole.is_pinned or is_better(whole.file, choice.file))
+    local is_too_new = is_covered and whole.is_pinned and choice.file.time > whole.file.time
     if choice.file and subject ~= "cluster" and not (is_too_new or subject == "roles" and is_covered) then
       choice.order = is_covered and "fills" or "replaces"
       table.insert(loads, choice == roles and 1 or #loads + 1, choice)

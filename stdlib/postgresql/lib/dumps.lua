@@ -60,21 +60,43 @@ local function doubt_numbers(chosen, databases)
   end
 end
 
--- A job names its files after its start, but can reach a database much later.
+-- The time in a name or an archive is that of the start, and has no zone. Only the time of the file proves the end.
 local function doubt_target(choice, before)
   local file = choice.file
-  return before and not file.created and file.changed > before and file.changed < file.time + 86400 and file.kind ~= "roles" and
-    file.path .. " was written until after the target, so it can already lack your data." ..
+  local is_close = file.changed < file.time + 86400 or file.has_clock and (before or 0) - file.time < 14 * 3600
+  return before and file.changed > before and is_close and file.kind ~= "roles" and
+    file.path .. " has changed after the target, so it can already lack your data." ..
     (choice.earlier and " For the dump before it, add " .. option("backup", choice.earlier.path) .. "." or "") or nil
 end
 
-local function list_doubts(found, chosen, plan, checked, databases)
+local function find_installation(found) return found.system and (math.tointeger(tonumber(found.system)) or 0) >> 32 end
+
+-- The job also runs on a new and empty server.
+local function doubt_installation(found, chosen)
+  local installed = find_installation(found)
+  local later = installed and chosen.oldest.time < installed and find(chosen.loads, function(choice)
+    return choice.file.time > installed and not choice.is_pinned
+  end)
+  return later and later.file.path .. " is newer than the installation of this server, and " .. chosen.oldest.path ..
+    " is older. For the dumps of the former server, add " .. option("before", times.format_time(installed)) .. "." or nil
+end
+
+local function doubt_unused(unused, chosen)
+  local recent = filter(unused, function(file) return file.changed > chosen.oldest.time - choices.longest_pause end)
+  return recent[1] and "quorate leaves out " .. text.names(map(recent, function(file)
+    return file.path .. (file.kind == "open" and " (a program still writes it)" or " (no dump of PostgreSQL)")
+  end), most_named) .. "." or nil
+end
+
+local function list_doubts(found, chosen, plan, checked, databases, unused)
   local purpose = plan.purpose
   local doubts = map(chosen.ended, function(choice)
     return "quorate skips the " .. choice.file.subject .. ", whose dumps have ended on " .. choice.file.when ..
       ". To load it, add " .. option("backup", choice.file.path) .. "."
   end)
   doubts[#doubts + 1] = doubt_numbers(chosen, databases)
+  doubts[#doubts + 1] = purpose == "restore" and doubt_installation(found, chosen) or nil
+  doubts[#doubts + 1] = purpose == "restore" and doubt_unused(unused, chosen) or nil
   for _, choice in ipairs(chosen.loads) do
     doubts[#doubts + 1] = doubt_choice(found, chosen, choice, purpose)
     doubts[#doubts + 1] = doubt_target(choice, plan.target.seconds)
@@ -97,9 +119,7 @@ end
 
 -- ---- check --live
 
-local function was_installed_after(found, file)
-  return found.system ~= nil and (math.tointeger(tonumber(found.system)) or 0) >> 32 > file.time
-end
+local function was_installed_after(found, file) return (find_installation(found) or 0) > file.time end
 
 -- After a loss, the nightly job dumps the new and empty server.
 local function find_lost_tables(found, files, chosen)
@@ -201,7 +221,7 @@ end
 
 -- Fills the plan. → the variables for scripts/dumps/load.sh, or nil and a refusal. `databases`: those of the primary.
 function lib.fill_plan(plan, found, settings, options, databases)
-  local files = choices.list_files(found, databases, settings.restore_database)
+  local files, unused = choices.list_files(found, databases, settings.restore_database)
   local prefix = string.gsub(found.dump_folder, "/*$", "/", 1)
   local pinned = options.backup and string.gsub(options.backup, "/+$", "")
   if pinned and string.sub(pinned, 1, #prefix) == prefix then pinned = string.sub(pinned, #prefix + 1) end
@@ -215,7 +235,7 @@ function lib.fill_plan(plan, found, settings, options, databases)
       return { path = file.path, kind = file.kind, database = file.database, time = file.time }
     end),
     faults = map(take(chosen.bad, most_named), function(choice) return describe_bad(found, choice) end),
-    doubts = list_doubts(found, chosen, plan, settings.restore_database, databases), since = chosen.oldest.when,
+    doubts = list_doubts(found, chosen, plan, settings.restore_database, databases, unused), since = chosen.oldest.when,
     laggard = chosen.oldest.time < chosen.newest.time - 43200 and chosen.oldest.path .. ", of " .. chosen.oldest.when or nil,
     has_production = plan.production ~= nil and not found.is_empty,
     is_old = not (options.backup or options.before) and found.now - chosen.newest.time > choices.longest_pause,

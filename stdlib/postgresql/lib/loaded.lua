@@ -128,11 +128,15 @@ function lib.judge(plan, report, production)
   local unread = production.unusable or {}
   doubts = concat(doubts, lacking and list{ lacking } or partial) -- the lists of tables have a limit
   doubts[#doubts + 1] = ownerless
+  doubts[#doubts + 1] = report.lacks_member_roles and "quorate could not copy the roles and passwords of the running server, " ..
+    "so the copy has only those of the dumps." or nil
   doubts[#doubts + 1] = unread[1] and "quorate could not compare a dump, because in production " .. unread[1] .. "." or nil
   doubts[#doubts + 1] = plan.dumps.has_production and not production.rows and "quorate could not read the databases of " ..
     "production, so one can lack a dump." or nil
   if plan.purpose ~= "test" then
-    doubts[#doubts + 1] = not any(own, function(size) return size.rows > 0 end) and "The dumps have no row." or nil
+    local empty = keys(filter(own, function(size) return size.tables > 0 and size.rows == 0 end))
+    doubts[#doubts + 1] = not any(own, function(size) return size.rows > 0 end) and "The dumps have no row." or
+      empty[1] and not plan.dumps.has_production and "The dumps of " .. text.names(empty, 20) .. " have no row." or nil
     faults[#faults + 1] = (report.errors or {})[1] and "To load the dumps again after a correction, start a new run." or nil
     doubts[#doubts + 1] = plan.dumps.is_old and "The newest dump is " .. plan.age .. " old." or nil
   end

@@ -142,9 +142,9 @@ insert_before_rows() {
 		create table names (name text, key text generated always as (plain(name)) stored); insert into names values ('é');
 		create server self foreign data wrapper postgres_fdw options (dbname 'shop'); create user mapping for postgres server self;
 		create foreign table remote (id int) server self options (table_name 'orders');
-		create materialized view mirror as table remote"
+		create materialized view mirror as table remote; create materialized view on_top as table mirror"
 	dump "shop-$(day 1).sql" 'pg_dump shop'
-	tests 0 'search_path = public' 'view public.mirror' 'No dump has the database postgres'
+	tests 0 'search_path = public' 'views public.mirror and public.on_top' 'No dump has the database postgres'
 	dump "shop-$(day 0).sql" "pg_dump shop | sed 's/^7\t/private-row\t/'"
 	tests 1 '22P02' 'COPY public.orders'
 	dump "shop-$(day 0).sql" true
@@ -193,15 +193,20 @@ insert_before_rows() {
 	in_shop node1 "alter database shop set lc_messages = 'de_DE.UTF-8'; create table prices as select 1234.5::money as price;
 		create materialized view days as select '2026-03-15 02:00Z'::timestamptz::date as day;
 		create subscription feed connection 'dbname=none' publication feed with (connect = false)" 2>/dev/null
-	in_shop node1 'create table pages as select 1 as id' wiki
+	in_shop node1 "create type state as enum ('new'); create table pages (id int primary key, state state);
+		insert into pages values (1); create view counts as select id, state, count(*) from pages group by id" wiki
+	sql node1 "alter role all set work_mem = '7MB'"
 	dump "all-$(day 1).sql" 'pg_dumpall --no-role-passwords'
 	dump "shop-$(day 0).dump" 'pg_dump -Fc shop'
-	dump "wiki-$(day 0).sql" 'pg_dump wiki'
+	dump "wiki-$(day 0).sql" 'pg_dump --clean --if-exists wiki'
+	dump "wiki-schema.dump" 'pg_dump -Fc --schema-only wiki'
 	tests 0 'lack the password of the role' shop
 	on node1 'rm /srv/dumps/all-*'
 	dump "postgres-$(day 0).sql" 'pg_dump postgres'
 	dump "roles-$(day 0).sql" 'pg_dumpall --roles-only --no-role-passwords'
+	sql node1 "create user later; alter role later set search_path = a, b"
 	state="select rolpassword from pg_authid where rolname = 'shop'; table days; table prices;
+		select setrole::regrole::text, setconfig from pg_db_role_setting where setdatabase = 0 order by 1;
 		select spcname from pg_database join pg_tablespace as t on t.oid = dattablespace where datname = 'wiki'"
 	before=$(in_shop node1 "$state")
 	ends 11 'run postgresql/restore --discard node1' feed
@@ -220,6 +225,9 @@ insert_before_rows() {
 		on node1 'rm -rf /srv/dumps/*; mv /tmp/shop /srv/dumps'
 		if [[ $damage = : ]]; then tests 0 '5100 rows'; else tests 1 'empty or cut'; fi
 	done
+	on node1 'rm -r /srv/dumps/*'
+	dump all.sql 'pg_dumpall -g; pg_dump -C shop'
+	tests 0 '5100 rows'
 	on node1 'rm -r /srv/dumps/*'
 	dump shop.dump 'pg_dump -Fc -n public --exclude-table-data=first_part shop'
 	tests 0 shop.public.first_part 'large objects of shop'

@@ -12,6 +12,7 @@ ulimit -v 4194304
 harmless='^..... (DROP |SELECT pg_catalog.lo_unlink|ALTER .* DROP (CONSTRAINT|DEFAULT|IDENTITY)|CREATE TABLESPACE )'
 harmless="$harmless|^42710 CREATE ROLE |^42P06 CREATE SCHEMA \"?public|^42P04 CREATE DATABASE \"?template1"
 harmless="$harmless|^42P04 CREATE DATABASE \"?postgres|^42704 SET [a-z_]*timeout "
+harmless="$harmless|^(42704|3F000) CREATE OR REPLACE VIEW " # --clean first replaces a view that is part of a cycle
 # The messages of the other errors can quote a row: https://www.postgresql.org/docs/15/errcodes-appendix.html
 quotable='^(08|0A|23|2B|3D|3F|42[^6]|426[1-9]|53|54|55|57|58|F0)'
 
@@ -20,7 +21,10 @@ quotable='^(08|0A|23|2B|3D|3F|42[^6]|426[1-9]|53|54|55|57|58|F0)'
 is_folder_whole() (
   cd "$folder" && [ -z "$(find . \( -name '[0-9]*.dat*' -o -name 'blobs*.toc*' \) -empty)" ] &&
     [ "$(find . -name '[0-9]*.dat' -exec tail -qc 2 {} + | tr -d '\n' | wc -c)" = 0 ] &&
-    [ "$(find . -name 'blobs*.toc' -exec cat {} + | wc -l)" = "$(find . -name 'blob_*' | wc -l)" ]
+    [ "$(find . -name 'blobs*.toc' -exec cat {} + | wc -l)" = "$(find . -name 'blob_*' | wc -l)" ] &&
+    for pair in zstd.zst lz4.lz4; do
+      ! command -v "${pair%.*}" >/dev/null || find . -name "*.${pair#*.}" -exec "${pair%.*}" -tq {} + 2>/dev/null || exit
+    done
 )
 
 # psql loads each format, so that one rule judges the errors.
@@ -83,9 +87,9 @@ judge() {
   awk -v OFS='\t' -v harmless="$harmless" -v quotable="$quotable" '
     function end_error(statement) {
       if (state == "") return
-      if (state " " statement ~ /^08... REFRESH MATERIALIZED VIEW /)
-        print "unfilled", substr(statement, 27, length(statement) - 27)
-      else if (state " " statement !~ harmless) {
+      if (statement ~ /^REFRESH MATERIALIZED VIEW / && (state ~ /^08/ || state == "55000" && unfilled)) {
+        print "unfilled", substr(statement, 27, length(statement) - 27); unfilled++
+      } else if (state " " statement !~ harmless) {
         if (is_in_function && state ~ /^42(883|P01|704|602)/ && !lacks_path++) print "needs_public"
         sub(/ *[(\047$].*| (WITH|AS|SET) .*|;$/, "", statement)
         if (state == "42601" || statement !~ /^(ALTER|COPY|CREATE|GRANT|INSERT|REFRESH) /) statement = ""

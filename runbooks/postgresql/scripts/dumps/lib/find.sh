@@ -1,10 +1,11 @@
 # shellcheck shell=sh
-# Prints a line "dump PATH CHANGED ZONE BYTES KIND DATABASE CREATED HAS_TABLES" for each file below DUMPS. The kinds:
+# Prints a line "dump PATH CHANGED ZONE BYTES KIND DATABASE CREATED CONTENT" for each file below DUMPS. The kinds:
 #   archive         the custom, tar or directory format    cluster, roles   pg_dumpall with and without databases
 #   create, plain   SQL with and without CREATE DATABASE   empty, other     no dump
 #   needs PROGRAM   this machine cannot unpack it          open             a program still writes it
 #   cut             pg_dumpall has ended before its first database and before the end of the roles
-# It searches for tables only if IS_EMPTY is not false, because this can read much of a file.
+# CONTENT is `yes` for tables with their data, and `schema` for tables without. The search can read much of a file, so a BRIEF
+# reading of a server with tables omits it.
 . ./compression.sh # include
 
 export LC_ALL=C
@@ -62,11 +63,9 @@ has_line() { print_content | grep -aqE "$1"; }
 describe_text() {
   case $1 in
   *'-- PostgreSQL database cluster dump'*)
-    case $(print_content | grep -am 1 -E '^(\\connect |-- PostgreSQL database cluster dump complete)') in
-    '') printf 'cut\t\t' ;;
-    --*) printf 'roles\t\t' ;;
-    *) printf 'cluster\t\t' ;;
-    esac ;;
+    if has_line '^\\connect '; then printf 'cluster\t\t'
+    elif has_line '^-- PostgreSQL database cluster dump complete'; then printf 'roles\t\t'
+    else printf 'cut\t\t'; fi ;;
   *'-- PostgreSQL database dump'*)
     database=$(sed -nE "s/$cr\$//; s/^-- Name: (.*); Type: DATABASE; .*/\\1/p" "$top" | head -n 1 | tr "$tab" '?')
     if [ "$database" ]; then printf 'create\t%s\t' "$database"; else printf 'plain\t\t'; fi ;;
@@ -98,14 +97,15 @@ printf '%s\n' "$files" | while IFS=$tab read -r path about; do
   file=./$path
   [ ! -d "$file" ] || file=$file/toc.dat
   [ "$path" ] && [ -f "$file" ] || continue
-  unpacker=$(find_unpacker "$file") has_tables=''
+  unpacker=$(find_unpacker "$file") content=''
   case $written in
   *"$line_end$root/$path$line_end"* | *"$line_end$root/$path/"*) description="open$tab$tab" ;;
   *) description=$(describe) ;;
   esac
-  case ${IS_EMPTY-}:$description in
+  case ${BRIEF:+${IS_EMPTY-}}:$description in
   false:*) ;;
-  *:archive* | *:create* | *:plain* | *:cluster*) ! has_line 'CREATE (UNLOGGED )?TABLE ' || has_tables=yes ;;
+  *:archive* | *:create* | *:plain* | *:cluster*)
+    if has_line 'TABLE DATA'; then content=yes; elif has_line 'CREATE (UNLOGGED )?TABLE '; then content=schema; fi ;;
   esac
-  printf 'dump\t%s\t%s\t%s\t%s\n' "$path" "$about" "$description" "$has_tables"
+  printf 'dump\t%s\t%s\t%s\t%s\n' "$path" "$about" "$description" "$content"
 done

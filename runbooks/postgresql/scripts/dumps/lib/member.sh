@@ -57,11 +57,20 @@ with role as (
     when j ? 'set_option' then format(' with admin %s, inherit %s, set %s', j -> 'admin_option', j -> 'inherit_option',
       j -> 'set_option')
     when admin_option then ' with admin option' else '' end from grants
-  union all select 5, format('insert into pg_db_role_setting select 0, %L::regrole, %L on conflict do nothing',
-    quote_ident(rolname), setconfig) from role join pg_db_role_setting on setrole = oid and setdatabase = 0 where is_new
+  union all select 5, format('delete from pg_db_role_setting where (setdatabase, setrole) = (0, %1$s);
+      insert into pg_db_role_setting values (0, %1$s, %2$L)',
+      case when setrole = 0 then '0' else quote_literal(quote_ident(rolname)) || '::regrole' end, setconfig)
+    from pg_db_role_setting left join role on setrole = oid
+    where setdatabase = 0 and (is_new or setrole = 0) -- 0 is ALTER ROLE ALL, which pg_dumpall omits
   union all select 6, format('comment on role %I is %L', rolname, shobj_description(oid, 'pg_authid')) from role where is_new
 )
-select sql || ';' from statement order by rank
+select sql || ';' from statement order by rank;
+select to_regclass('pg_parameter_acl') is not null as has_rights \gset
+\if :has_rights
+select format('grant %s on parameter %s to %I;', privilege_type, parname, rolname)
+from pg_parameter_acl, aclexplode(paracl) join pg_authid as a on a.oid = grantee
+where a.oid >= 16384 and not :'known'::jsonb ? rolname;
+\endif
 SQL
 }
 

@@ -150,7 +150,9 @@ take_member_roles() {
   known='{}'
   [ ! -e "$notes/has-roles" ] ||
     known=$(change -c "select replace(json_object_agg(rolname, rolpassword is not null)::text, '\$', '\\u0024') from pg_authid")
-  print_member_roles "$known" 2>/dev/null | change -1 -f - >/dev/null 2>&1 || true
+  at_member query -c select >/dev/null 2>&1 || return 0
+  statements=$(print_member_roles "$known" 2>/dev/null) && printf '%s\n' "$statements" | change -1 -f - >/dev/null 2>&1 ||
+    touch "$notes/lacks-member-roles"
 }
 
 # create_missing_roles NUMBER. They cannot log in.
@@ -245,6 +247,7 @@ watch() {
   add_lines unfilled "$(read_notes unfilled "$notes"/load-*)"
   add_lines disabled "$(change -c 'select subname from pg_subscription order by 1')"
   [ -z "$2" ] || add '"needs_public": true'
+  [ ! -e "$notes/lacks-member-roles" ] || add '"lacks_member_roles": true'
   [ ! -e "$notes/unanalyzed" ] || add '"is_unanalyzed": true'
   add "\"position\": $(change -c "select pg_current_wal_insert_lsn() - '0/0'"), \"seconds\": $(($(date +%s) - $1))"
   echo 'default_transaction_read_only = on' >>"$side/postgresql.conf"
