@@ -227,16 +227,23 @@ $(PORTABLE)/libjansson.a: FORCE
 	@mkdir -p $(@D)
 	$(Q)$(OBJCOPY) --redefine-sym utf8_encode=jansson_utf8_encode "$$($(CC) $(CROSS_FLAGS) -print-file-name=libjansson.a)" $@
 
+# Tables for unwinding take 0.9 MB in these libraries. They are C, so no exception passes through them.
+WITHOUT_UNWINDING := $(patsubst %,$(PORTABLE)/lib%.a,quorate ssl crypto sqlite3)
+$(WITHOUT_UNWINDING): $(PORTABLE)/%: $(LIB) FORCE
+	@mkdir -p $(@D)
+	$(Q)$(OBJCOPY) -R .eh_frame $(if $(filter libquorate.a,$*),$<,"$$($(CC) $(CROSS_FLAGS) -print-file-name=$*)") $@
+
 # Packed relocations save 0.7 MB. A static program applies them itself, which glibc can since 2.36; its elf.h then has DT_RELR
 # (https://sourceware.org/bugzilla/show_bug.cgi?id=27924). The linker of binutils 2.40 cannot pack them for arm64.
 PACK_RELOCATIONS = $(shell echo 'int x = DT_RELR + __x86_64__;' | $(CC) $(CROSS_FLAGS) -include elf.h -fsyntax-only -xc - \
     2>/dev/null && echo -Wl,-z,pack-relative-relocs)
 
 # sed hides the linker's warnings about glibc functions that load shared libraries, because interp/io/linkage.c prevents this loading.
-$(PORTABLE)/quorate: $(MAIN) $(OUT)/build/commit.o $(PORTABLE_OBJ) $(LIB) $(PORTABLE)/libcurl.a $(PORTABLE)/libjansson.a
+$(PORTABLE)/quorate: $(MAIN) $(OUT)/build/commit.o $(PORTABLE_OBJ) $(WITHOUT_UNWINDING) $(PORTABLE)/libcurl.a \
+	$(PORTABLE)/libjansson.a
 	$(call say,LINK,$@)
 	$(Q)set -o pipefail; LC_ALL=C $(CC) -static-pie -s -Wl,--gc-sections $(filter-out -pie,$(ALL_LDFLAGS)) -o $@ $^ \
-		$(PACK_RELOCATIONS) \
+		-L$(PORTABLE) $(PACK_RELOCATIONS) \
 		$$($(PKG_CONFIG) --static --libs $(PKGS:libuv=libuv-static) libarchive libsodium openssl) $(LDLIBS) 2>&1 | sed '/: in function /d; /in statically linked applications/d; /: note: the message above/d' >&2
 
 clean:
