@@ -90,8 +90,9 @@ return action(machine.declare {
       notes[#notes + 1] = note
       ctx.log(note)
     end
-    local losses = record.stack and library "app/services".describe_losses(m, record) or ""
-    return { kept = table.concat(notes, "\n"),
+    local losses, left = "", list{}
+    if record.stack then losses, left = library "app/services".describe_losses(m, record) end
+    return { kept = table.concat(concat(notes, left), "\n"),
              doubt = table.concat(map(results, "doubt")) .. replace_lost_networks(m, record) .. losses }
   end,
 })

@@ -11,8 +11,12 @@ local function describe(node)
   local description, facts = node.Description, {}
   for key, value in pairs(description.Engine.Labels or {}) do facts["engine.labels." .. key] = value end
   facts["node.platform.os"], facts["node.platform.arch"] = description.Platform.OS, description.Platform.Architecture
-  return { id = node.ID, host = description.Hostname, role = node.Spec.Role, labels = node.Spec.Labels or {}, facts = facts }
+  return { id = node.ID, host = description.Hostname, role = node.Spec.Role, labels = node.Spec.Labels or {}, facts = facts,
+           address = node.Status.Addr }
 end
+
+-- A new machine can have the name of a lost one.
+function nodes.name(node) return node.host .. (node.address and " (" .. node.address .. ")" or "") end
 
 -- → ID → the node, for placement.may_fit. A node that is down counts, because it can return.
 function nodes.read(m)
@@ -119,8 +123,8 @@ function nodes.strip_former_labels(m)
     local moved = keys(filter(labels, function(value, key) return (old.Spec.Labels or {})[key] == value end))
     if moved[1] then
       m:docker("node", "update", map(moved, function(key) return "--label-rm=" .. key end), former.id)
-      notes[#notes + 1] = "The labels " .. text.names(moved) .. " have moved from the lost " .. former.host .. " to " ..
-        own.job.node .. "."
+      notes[#notes + 1] = "The labels " .. text.names(moved) .. " have moved from the lost " .. nodes.name(describe(old)) ..
+        " to " .. own.job.node .. "."
     end
   end
   return notes

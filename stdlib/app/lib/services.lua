@@ -147,8 +147,8 @@ local function restore_service(m, spec, whole, all_nodes, renamed)
   if allowed then confine(spec, all_nodes, task and list_ids(homes) or {}, allowed) end
   notes[#notes + 1] = has_namesake and spec.Name .. " is bound to the ID of its node, because the swarm has an old record " ..
     "of the same name. Run swarm/clean-nodes before you deploy the stack again." or describe_constraints(spec, before, keepers)
-  notes[#notes + 1] = outside and not (homes[1] or holders) and spec.Name .. " ran on " .. outside .. ", which is no member. So it " ..
-    "uses the image " .. container.Image .. ", and quorate has not tested it there." or nil
+  notes[#notes + 1] = outside and not (homes[1] or holders) and spec.Name .. " ran on " .. outside ..
+    ", which is no member. So it uses the image " .. container.Image .. ", and quorate has not tested it there." or nil
   return concat(notes, list{ create(m, spec, task ~= nil or outside) })
 end
 
@@ -194,22 +194,31 @@ local function may_have_anonymous_volume(m, container)
   end)
 end
 
--- What the removal of the present services can lose for ever. quorate has no shell outside the members. → a question, or ""
+-- What the removal of the present services can lose. quorate has no shell outside the members.
+-- → a question or "", and sentences on the data that stays there
 function services.describe_losses(m, whole)
   local present, ids, all_nodes = stack.list_services(m), list_ids(values(m.all)), nodes.read(m)
   local places, blocked, sentences = services.read_places(m, present), stack.plan(whole, stack.list_present(m)).blocked, list{}
+  local left = list{}
   for _, spec in ipairs(map(present, "Spec")) do
     local outside = filter(places[spec.Name], function(id) return not contains(ids, id) end)
+    local hosts = outside[1] and text.few_names(map(outside, function(id) return nodes.name(all_nodes[id]) end))
+    local mounts = keys(local_data.list_mounts { Spec = spec })
+    if outside[1] and mounts[1] and stack.find_task(whole.containers, spec.Name) then
+      left[#left + 1] = "The data that " .. spec.Name .. " had on " .. hosts .. " stays there, in " .. text.names(mounts) .. "."
+      sentences[#sentences + 1] = spec.Name .. " RUNS on " .. hosts .. ", which is no member, and can have newer data there. " ..
+        "The restore gives it the data of the backup instead. To keep the present data, add this machine to `members`, and " ..
+        "run diagnose. "
+    end
     if contains(blocked, spec.Name) then
       sentences[#sentences + 1] = "The restore removes " .. spec.Name .. ", and cannot create it again, because the backup " ..
         "lacks its secret. You must then deploy it. "
     elseif outside[1] and may_have_anonymous_volume(m, spec.TaskTemplate.ContainerSpec) then
-      local hosts = text.few_names(map(outside, function(id) return all_nodes[id].host end))
       sentences[#sentences + 1] = "If " .. spec.Name .. " has anonymous volumes on " .. hosts .. ", the restore DELETES them. " ..
-        "To keep them, first add " .. hosts .. " to `members`. "
+        "To keep them, first add this machine to `members`. "
     end
   end
-  return table.concat(sentences)
+  return table.concat(sentences), left
 end
 
 -- Why the newest task of this service has not started, or nil.

@@ -302,11 +302,23 @@ load stack
 	on node1 "echo later >$shared/uploads/file"
 	on node1 'docker service update -d --no-resolve-image --secret-rm old shop_api; docker secret rm old'
 	ends 5 'run app/restore --yes --discard node1,node2' 'If shop_queue has anonymous volumes on node3' 'removes shop_api'
-	[[ $(said "$screen") != *'If shop_media'* ]]
+	[[ $(said "$screen") != *@(If shop_media|shop_media RUNS)* ]]
 	ends 0 'resume last --done restore.doubt --yes'
 	same saved on node2 "cat $shared/uploads/file"
 	until_ 60 same node3 docker_on node1 service ps -f desired-state=running --format '{{.Node}}' shop_media
 	[[ $(read_constraints shop_media) = *node.id==* ]]
+}
+
+@test "a restore asks if a replaced worker has returned, and runs the service with its data" {
+	use_site 'node1, node2'
+	start_plain_stack
+	back_up
+	order node1 1
+	# The name node2 now means an empty machine, while the former one works.
+	sed -i "s/node2: { ssh: -F ssh_config node2, address: [0-9.]*/node2: { ssh: -F ssh_config node3, address: $(address_of node3)/" \
+		"$QUORATE_LAB/site.yaml"
+	ends 5 'run app/restore --yes --discard node1' "shop_postgres RUNS on node2 ($(address_of node2))" 'stays there'
+	is_whole node1 1
 }
 
 @test "new site finds the members of a stack" {
