@@ -36,6 +36,7 @@ q_find_running_container() {
     q_pid=${q_file#/proc/} q_pid=${q_pid%/comm}
     q_read_process "$q_pid" 2>/dev/null || continue
     [ "$q_depth" -gt "$q_own_depth" ] || [ "$q_engine" != "$q_own_engine" ] || continue
+    case $(readlink "/proc/$q_pid/cwd" 2>/dev/null) in *quorate-side-*) continue ;; esac # quorate confines it
     case $q_engine:$q_group in
     unknown:*/system.slice/*.service) continue ;;
     docker:* | podman:*) q_group=${q_group%/container}; printf 'running %s %.12s\n' "$q_engine" "${q_group##*[-/]}" ;;

@@ -44,8 +44,10 @@ test("the paths of the usual tools give their series and their database", functi
     ["shop.pg"] = "shop.pg shop", ["shop.sql.gz.in_progress"] = "shop.sql.gz.in_progress shop",
     ["shop_270105.sql"] = "shop_*.sql shop", ["shop_05.01.27-0200.sql"] = "shop_*.sql shop",
     ["shop-05-Jan-2027.sql"] = "shop-*.sql shop", ["shop_100101.sql"] = "shop_100101.sql shop_100101",
+    ["tenant_100224_2027-01-05.sql"] = "tenant_100224_*.sql tenant_100224", ["shop_20270105_201012.sql"] = "shop_*.sql shop",
+    ["odoo_20240315_2027-01-05.sql"] = "odoo_20240315_*.sql odoo_20240315", ["t_100234.sql"] = "t_100234.sql t_100234",
   } do
-    local series = names.read_path(path)
+    local series = names.read_path(path, now)
     same(wanted, series .. " " .. names.name_database(path, series, list{}))
   end
 end)
@@ -208,6 +210,10 @@ test("a second job, old roles and a name that only the server knows are doubts, 
   has(doubt({}, file "15-main/20270105/a.sql", file("15-test/20270105/a.sql", { days = 0.39 })), "backup=15-main/")
   same(nil, doubt({}, file "daily/a/a_2027-01-05.Tuesday.sql.gz", file "monthly/a/a_2027-01-05.January.a.sql.gz",
                   file "a-20270105.dump"))
+  local function archive(path, o) return file(path, { kind = "archive", database = "a", bytes = o.bytes, days = o.days }) end
+  for _, days in ipairs { 0.3, 0.5 } do
+    has(doubt({}, archive("a-public.dump", {}), archive("a-billing.dump", { bytes = 50, days = days })), "backup=a-billing.dump")
+  end
   has(doubt({}, file "a.sql", file("roles.sql", { kind = "roles", days = 700 })), "of the roles is of 2025")
   has(doubt({ purpose = "test", databases = { "shop" } }, file "backup.sql"), "would become the database backup")
   same(nil, doubt({ purpose = "test", databases = { "shop" }, checked = "shop" }, file "backup.sql"))

@@ -90,7 +90,7 @@ end
 function lib.list_files(found, databases, checked)
   local files = map(filter(found.dumps, function(file) return file.kind ~= "open" end), function(file)
     file = copy(file)
-    file.series, file.date, file.is_partial = names.read_path(file.path)
+    file.series, file.date, file.is_partial = names.read_path(file.path, found.now)
     return file
   end)
   local own = filter(databases or list{}, function(name) return name ~= "postgres" and name ~= "template1" end)
@@ -130,7 +130,8 @@ local function choose_good(heads)
   return find(rivals, function(file) return not any(rivals, function(other) return is_tiny_beside(file, other) end) end)
 end
 
--- The other files that can be the right one: `larger`, `twin` and `undated`, and `rival`, which another job has written.
+-- The other files that can be the right one: `larger`, `twin` and `undated`, and `rival`, which is newer or
+-- from another job.
 local function add_alternatives(choice, good, heads)
   local file = choice.file
   choice.larger = find(good, function(other)
@@ -142,7 +143,7 @@ local function add_alternatives(choice, good, heads)
   end) or nil
   choice.undated = file.is_ranked and find(good, function(other) return not other.is_ranked and not other.is_partial end) or nil
   choice.rival = find(heads, function(other)
-    return names.name_job(other.series) ~= names.name_job(file.series) and not (other.is_schema or is_tiny_beside(other, file))
+    return not other.is_schema and (other.rank > file.rank or names.name_job(other.series) ~= names.name_job(file.series))
   end)
 end
 

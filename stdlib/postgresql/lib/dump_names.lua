@@ -65,12 +65,20 @@ local function read_date(words)
   return epoch and { days = { certain = tonumber(epoch) }, clock = 0, is_utc = true }, epoch and string.sub(words, 11)
 end
 
+-- A number before a date belongs to the name, as in odoo_20240315_2027-01-08.sql. So does one that would be a date in the future.
+local function is_part_of_name(digits, date, now)
+  local following = string.match(digits, "^%d%d%d%d%d%d+[-_.](20%d%d.*)$")
+  return following and (read_day(following) or { days = {} }).days.certain ~= nil or
+    string.find(digits, "^%d%d%d%d%d%d%f[%D]") and all(date.days, function(midnight) return midnight > now + 86400 end)
+end
+
 -- → the series, in which * stands for each date; the last date { days, clock, is_utc }; whether a date is partial
-function lib.read_path(path)
+function lib.read_path(path, now)
   local series, rest, last = "", path, nil
   while string.find(rest, "%d") do
     local before, digits = string.match(rest, "^(%D*)(.*)$")
     local date, after = read_date(digits)
+    date = date and not is_part_of_name(digits, date, now or math.huge) and date
     if date and not (last and last.clock and not date.clock and last.days.certain == date.days.certain) then last = date end
     series = series .. before .. (date and "*" or string.match(digits, "^%d+"))
     rest = date and after or string.match(digits, "^%d+(.*)$")

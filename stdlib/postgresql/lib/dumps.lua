@@ -31,9 +31,9 @@ end
 local function doubt_choice(found, chosen, choice, purpose)
   local is_old = choice.file.time < chosen.newest.time - choices.longest_pause and not choice.is_pinned
   return describe_shrunk(found, choice, purpose) or
-    name_other(found, choice, " can be older than ", choice.twin or
-               found.now - choice.file.time > choices.longest_pause and choice.undated) or
-    name_other(found, choice, " is the newer of two jobs for the " .. choice.file.subject .. ". The other one has written ",
+    name_other(found, choice, " can be older than, or of another database than ", choice.twin) or
+    name_other(found, choice, " can be older than ", found.now - choice.file.time > choices.longest_pause and choice.undated) or
+    name_other(found, choice, " and another file have the " .. choice.file.subject .. ", or parts of it. quorate leaves out ",
                choice.rival) or
     is_old and "The newest dump of the " .. choice.file.subject .. " is of " .. choice.file.when .. "." or nil
 end

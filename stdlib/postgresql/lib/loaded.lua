@@ -22,7 +22,8 @@ local function describe_error(plan, line)
   local cause = message ~= "" and message or state == "psql" and "psql refuses a command" or "the error " .. state
   return "The dump " .. plan.dumps.loads[tonumber(number)].path .. " has " .. errors ..
     text.plural(tonumber(errors), " error", " errors, the first") .. " in line " .. at ..
-    (statement ~= "" and " (" .. statement .. ")" or "") .. ": " .. cause .. "."
+    (statement ~= "" and " (" .. statement .. ")" or "") .. ": " .. cause .. "." ..
+    (string.find(statement, "^CREATE EXTENSION") and " Check its package, and shared_preload_libraries." or "")
 end
 
 function lib.list_errors(plan, report)
@@ -106,9 +107,9 @@ local function list_remarks(plan, report, production)
   end)
   remarks[#remarks + 1] = is_test and unprotected[1] and "The dumps lack the password of the " ..
     name_all("role", "roles", unprotected) .. ", so a new machine would refuse its clients. Omit --no-role-passwords." or nil
-  remarks[#remarks + 1] = report.needs_public and "The dumps load only with search_path = public, because a function names " ..
-    "an object without its schema. pg_restore and psql alone would fail. Correct it with: alter function NAME set search_path " ..
-    "= public." or nil
+  remarks[#remarks + 1] = report.needs_public and not (report.errors or {})[1] and "The dumps load only with search_path = " ..
+    "public, because a function names an object without its schema. pg_restore and psql alone would fail. Correct it with: " ..
+    "alter function NAME set search_path = public." or nil
   remarks[#remarks + 1] = is_test and (report.unfilled or {})[1] and "Without a network, the side copy cannot fill the " ..
     name_all("view", "views", report.unfilled) .. "." or nil
   remarks[#remarks + 1] = report.is_unanalyzed and "ANALYZE has failed in the side copy." or nil
@@ -137,7 +138,8 @@ function lib.judge(plan, report, production)
     local empty = keys(filter(own, function(size) return size.tables > 0 and size.rows == 0 end))
     doubts[#doubts + 1] = not any(own, function(size) return size.rows > 0 end) and "The dumps have no row." or
       empty[1] and not plan.dumps.has_production and "The dumps of " .. text.names(empty, 20) .. " have no row." or nil
-    faults[#faults + 1] = (report.errors or {})[1] and "To load the dumps again after a correction, start a new run." or nil
+    faults[#faults + 1] = (report.errors or {})[1] and "To load the dumps again after a correction, first give up this run " ..
+      "with quorate unlock." or nil
     doubts[#doubts + 1] = plan.dumps.is_old and "The newest dump is " .. plan.age .. " old." or nil
   end
   local sizes = values(map(filter(own, function(size) return size.tables > 0 end), function(size, name)

@@ -168,6 +168,10 @@ insert_before_rows() {
 	dump "all-$(day 0).sql.gz" 'pg_dumpall | gzip'
 	ends 1 diagnose 'is a new installation'
 	ends 5 repair 'no table' before=
+	ends 5 "run postgresql/restore --input backup=all-$(day 0).sql.gz --discard node1" 'no row'
+	ends 0 "$(said "$screen" | grep -oP 'quorate \Kunlock \S+' | head -n 1) --yes"
+	ends 1 diagnose 'is a new installation'
+	[[ $(said "$screen") != *container* ]]
 	ends 0 "run postgresql/restore --input before=$(day 1)T12:00Z --discard node1"
 	same 5000 in_shop node1 'select count(*) from orders'
 	ends 0 diagnose
