@@ -4,6 +4,8 @@
 
 # A rehearsal runs no reading, so the world must have the results. The mocks of a test have only the output before `parse`.
 def readings: {
+    "app/backup": {app_room: {node1: {ok: true, value: {}}, node2: {ok: true, value: {}}}},
+    "app/list": {app_history: {ok: true, value: {list: [], now: 4000, orphans: [], history: []}}},
     "etcd/replace": {peers: {etcd1: {ok: true}}},
     "etcd/restore": {backup: {ok: true, value: {file: "/backups/etcd.db", hours: 5}}}
 }[$runbook];
@@ -18,7 +20,8 @@ def readings: {
         name: "case-\($number)",
         site: (reduce ($changes[] | select(.key[1] == "with")) as $c ($site[0]; setpath(["clusters"] + $c.key; $c.value))),
         # As in a test, a cluster without a state is healthy, and its first member leads.
-        world: ($world | .world //= $cluster | .nodes[].groups //= [$cluster] | .state += readings
+        world: ($world | .world //= $cluster | .nodes //= {node1: {}, node2: {}, node3: {}}
+            | .nodes[].groups //= [$cluster] | .state += readings
             | .state[$cluster] //= {members: (.nodes | map_values({role: "following", position: 1})
                 | .[keys[0]].role = "leading")}
             | reduce ($changes[] | select(.key[1] != "with")) as $c (.; setpath(["state"] + $c.key; $c.value))),
