@@ -131,8 +131,11 @@ local function list_loads(plan, report, production)
   end
   if plan.dumps then
     local name = is_known and text.shell_word(plan.env.DATABASE .. "_restored") or "DATABASE_restored"
+    local locale = "$(" .. client("psql", report.socket, 5432) .. " -XAtF ' ' -d " .. database .. [[ -c "select '-E', ]] ..
+      [[getdatabaseencoding(), '--lc-collate', datcollate, '--lc-ctype', datctype from pg_database ]] ..
+      [[where datname = current_database()") ]]
     found[#found + 1] = "To load one database under a new name: " ..
-      client("createdb", plan.production.host, plan.production.port) .. " -T template0 " .. name .. " && " ..
+      client("createdb", plan.production.host, plan.production.port) .. " -T template0 " .. locale .. name .. " && " ..
       client("pg_dump", report.socket, 5432) .. " " .. database .. " | " ..
       client("psql", plan.production.host, plan.production.port) .. " -Xq1 -v ON_ERROR_STOP=1 -d " .. name .. " -f -"
   end

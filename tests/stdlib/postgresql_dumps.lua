@@ -43,7 +43,8 @@ test("the paths of the usual tools give their series and their database", functi
     ["postgres-20270105020000.sql"] = "postgres-*.sql postgres", ["sales_2024.sql"] = "sales_2024.sql sales_2024",
     ["shop.pg"] = "shop.pg shop", ["shop.sql.gz.in_progress"] = "shop.sql.gz.in_progress shop",
     ["shop_270105.sql"] = "shop_*.sql shop", ["shop_05.01.27-0200.sql"] = "shop_*.sql shop",
-    ["shop-05-Jan-2027.sql"] = "shop-*.sql shop", ["shop_100101.sql"] = "shop_100101.sql shop_100101",
+    ["shop-05-Jan-2027.sql"] = "shop-*.sql shop", ["a-05-Jan-27.sql"] = "a-*.sql a",
+    ["shop_100101.sql"] = "shop_100101.sql shop_100101",
     ["tenant_100224_2027-01-05.sql"] = "tenant_100224_*.sql tenant_100224", ["shop_20270105_201012.sql"] = "shop_*.sql shop",
     ["odoo_20240315_2027-01-05.sql"] = "odoo_20240315_*.sql odoo_20240315", ["t_100234.sql"] = "t_100234.sql t_100234",
   } do
@@ -86,6 +87,11 @@ end)
 test("the file of a failed night belongs to its database", function()
   local whole = file("2027-01-04/a.sql.gz", { days = 1.4 })
   same("a=2027-01-04/a.sql.gz", (choose({}, whole, file("2027-01-02/a.sql.gz.in_progress", { days = 3.4 }))))
+  local function cut(date, days) return file(date .. "/a.sql.gz.in_progress", { bytes = 50, days = days }) end
+  local found = read(cut("2027-01-05", 0.4), cut("2027-01-04", 1.3), whole)
+  local env = dumps.fill_plan({ purpose = "test", target = {} }, found, {}, {})
+  has(env.LOADS, "2027-01-05/a.sql.gz.in_progress")
+  same("backup=2027-01-04/a.sql.gz", env.DAMAGED:match "%S+$")
   local _, plan = choose({}, file("all-20270104.sql", { kind = "cluster", days = 1.4 }),
                          file("all-20270105.sql", { kind = "cut" }))
   same("all-20270104.sql", plan.earlier.inputs.backup)

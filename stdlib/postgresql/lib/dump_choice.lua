@@ -88,7 +88,8 @@ end
 -- → the files that count, the newest first, and the others that can be dumps. `databases`: those of the server.
 -- `checked`: restore_database.
 function lib.list_files(found, databases, checked)
-  local files = map(filter(found.dumps, function(file) return file.kind ~= "open" end), function(file)
+  local function is_unread(file) return file.kind == "open" or file.kind == "link" end
+  local files = map(filter(found.dumps, function(file) return not is_unread(file) end), function(file)
     file = copy(file)
     file.series, file.date, file.is_partial = names.read_path(file.path, found.now)
     return file
@@ -102,8 +103,7 @@ function lib.list_files(found, databases, checked)
   local unused = filter(files, function(file)
     return not file.subject and file.database and not string.find("/" .. file.path, "/databases%.sql$")
   end)
-  return sorted(by_kind, function(file) return -file.rank end),
-    concat(filter(found.dumps, function(file) return file.kind == "open" end), unused)
+  return sorted(by_kind, function(file) return -file.rank end), concat(filter(found.dumps, is_unread), unused)
 end
 
 -- ---- the choice
@@ -123,11 +123,15 @@ end
 
 local function has_rows(file) return file.has_tables and not file.is_schema end
 
--- A job can also dump the schema or one table, into a series of its own.
+local function is_same_job(file, other) return names.name_job(file.series) == names.name_job(other.series) end
+
+-- Another job can dump only the schema or one table.
 local function choose_good(heads)
   if any(heads, has_rows) then heads = filter(heads, function(file) return not file.is_schema end) end
   local rivals = filter(heads, function(file) return file.rank > heads[1].rank - day - night end)
-  return find(rivals, function(file) return not any(rivals, function(other) return is_tiny_beside(file, other) end) end)
+  return find(rivals, function(file)
+    return not any(rivals, function(other) return is_tiny_beside(file, other) and not is_same_job(file, other) end)
+  end)
 end
 
 -- The other files that can be the right one: `larger`, `twin` and `undated`, and `rival`, which is newer or
@@ -143,7 +147,7 @@ local function add_alternatives(choice, good, heads)
   end) or nil
   choice.undated = file.is_ranked and find(good, function(other) return not other.is_ranked and not other.is_partial end) or nil
   choice.rival = find(heads, function(other)
-    return not other.is_schema and (other.rank > file.rank or names.name_job(other.series) ~= names.name_job(file.series))
+    return not other.is_schema and (other.rank > file.rank or not is_same_job(file, other))
   end)
 end
 
@@ -155,7 +159,8 @@ local function choose_for_subject(files, is_pinned)
   if not file then return { bad = files[1] } end
   local choice = { file = file, is_pinned = pinned ~= nil }
   local older = filter(good, function(other) return other ~= file and other.rank <= file.rank end)
-  choice.earlier = find(older, function(other) return other.series == file.series end) or older[1]
+  local own = filter(older, function(other) return is_same_job(file, other) end)
+  choice.earlier = find(own, function(other) return names.is_named_like_dump(other.series) end) or own[1] or older[1]
   if pinned then return choice end
   choice.bad = find(list_heads(files), function(head) return not head.is_good and head.rank > file.rank - night end)
   add_alternatives(choice, good, heads)

@@ -33,6 +33,7 @@ local forms = {
   { "^(%d%d)([-_.]?)(%d%d)%2(20%d%d)(.*)$", day_first = "dmy", month_first = "mdy" },
   { "^(%d%d)([-_.]?)(%d%d)%2(%d%d)%f[%D](.*)$", year_first = "ymd", day_first = "dmy", month_first = "mdy" },
   { "^(%d%d)([-_.]?)(%a%a%a)%2(20%d%d)(.*)$", certain = "dmy" },
+  { "^(%d%d)([-_.]?)(%a%a%a)%2(%d%d)%f[%D](.*)$", day_first = "dmy" },
   { "^(20%d%d)([-_.]?)(%a%a%a)%2(%d%d)(.*)$", certain = "ymd" },
 }
 

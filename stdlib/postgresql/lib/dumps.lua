@@ -81,10 +81,15 @@ local function doubt_installation(found, chosen)
     " is older. For the dumps of the former server, add " .. option("before", times.format_time(installed)) .. "." or nil
 end
 
-local function doubt_unused(unused, chosen)
-  local recent = filter(unused, function(file) return file.changed > chosen.oldest.time - choices.longest_pause end)
+local unused_reasons = { open = "a program still writes it", link = "a link out of the folder", other = "no dump of PostgreSQL" }
+
+-- A healthy folder can have a running job, and the dumps of other systems. So a test names only links.
+local function doubt_unused(unused, chosen, purpose)
+  local recent = filter(unused, function(file)
+    return file.kind == "link" or purpose == "restore" and file.changed > chosen.oldest.time - choices.longest_pause
+  end)
   return recent[1] and "quorate leaves out " .. text.names(map(recent, function(file)
-    return file.path .. (file.kind == "open" and " (a program still writes it)" or " (no dump of PostgreSQL)")
+    return file.path .. " (" .. unused_reasons[file.kind] .. ")"
   end), most_named) .. "." or nil
 end
 
@@ -96,7 +101,7 @@ local function list_doubts(found, chosen, plan, checked, databases, unused)
   end)
   doubts[#doubts + 1] = doubt_numbers(chosen, databases)
   doubts[#doubts + 1] = purpose == "restore" and doubt_installation(found, chosen) or nil
-  doubts[#doubts + 1] = purpose == "restore" and doubt_unused(unused, chosen) or nil
+  doubts[#doubts + 1] = doubt_unused(unused, chosen, purpose)
   for _, choice in ipairs(chosen.loads) do
     doubts[#doubts + 1] = doubt_choice(found, chosen, choice, purpose)
     doubts[#doubts + 1] = doubt_target(choice, plan.target.seconds)
@@ -109,6 +114,8 @@ local function describe_none(found, chosen)
   local other = sorted(filter(found.dumps, function(file) return file.kind == "other" end), "bytes")
   local bad = chosen.bad[1] and " " .. describe_bad(found, chosen.bad[1]) or other[1] and " " .. other[#other].path ..
     " is no such file. If it is an archive of dumps, unpack it." or ""
+  local link = find(found.dumps, function(file) return file.kind == "link" end)
+  bad = bad .. (link and " It does not follow the link " .. link.path .. "." or "")
   return found.dump_folder .. " has no dump of a database. quorate reads the files of pg_dump and pg_dumpall, also " ..
     "compressed, but not encrypted." .. bad
 end
@@ -237,6 +244,7 @@ function lib.fill_plan(plan, found, settings, options, databases)
     faults = map(take(chosen.bad, most_named), function(choice) return describe_bad(found, choice) end),
     doubts = list_doubts(found, chosen, plan, settings.restore_database, databases, unused), since = chosen.oldest.when,
     laggard = chosen.oldest.time < chosen.newest.time - 43200 and chosen.oldest.path .. ", of " .. chosen.oldest.when or nil,
+    has_unread_data = plan.production == nil and found.system ~= nil and not found.is_empty or nil,
     has_production = plan.production ~= nil and not found.is_empty,
     is_old = not (options.backup or options.before) and found.now - chosen.newest.time > choices.longest_pause,
   }

@@ -127,7 +127,9 @@ function lib.judge(plan, report, production)
   local has_nothing = with_tables[1] and all(with_tables, function(name) return contains(undumped, name) end)
   if undumped[1] then table.insert(has_nothing and faults or doubts, describe_undumped(report, production, undumped)) end
   local unread = production.unusable or {}
-  doubts = concat(doubts, lacking and list{ lacking } or partial) -- the lists of tables have a limit
+  for _, sentence in ipairs(lacking and { lacking } or partial) do -- the lists of tables have a limit
+    table.insert(small[1] and faults or doubts, sentence)
+  end
   doubts[#doubts + 1] = ownerless
   doubts[#doubts + 1] = report.lacks_member_roles and "quorate could not copy the roles and passwords of the running server, " ..
     "so the copy has only those of the dumps." or nil
@@ -135,6 +137,11 @@ function lib.judge(plan, report, production)
   doubts[#doubts + 1] = plan.dumps.has_production and not production.rows and "quorate could not read the databases of " ..
     "production, so one can lack a dump." or nil
   if plan.purpose ~= "test" then
+    doubts[#doubts + 1] = (report.dropped or {})[1] and not production.rows and "The dump of the cluster has " ..
+      text.names(report.dropped, 10) .. ", but a newer dump of the database does not. To take only the former, name it with " ..
+      "--input backup=FILE." or nil
+    doubts[#doubts + 1] = plan.dumps.has_unread_data and "The server is stopped, so quorate cannot tell whether it has " ..
+      "further databases or tables. They would stay only in the copy of the old data." or nil
     local empty = keys(filter(own, function(size) return size.tables > 0 and size.rows == 0 end))
     doubts[#doubts + 1] = not any(own, function(size) return size.rows > 0 end) and "The dumps have no row." or
       empty[1] and not plan.dumps.has_production and "The dumps of " .. text.names(empty, 20) .. " have no row." or nil
@@ -160,7 +167,8 @@ function lib.list_work(plan, report)
   work[#work + 1] = (report.unfilled or {})[1] and "The side copy had no network for the " ..
     name_all("view", "views", report.unfilled) .. ". Run: refresh materialized view NAME" or nil
   work[#work + 1] = (report.disabled or {})[1] and "A dump disables the " .. name_all("subscription", "subscriptions",
-    report.disabled) .. ". Drop each, empty its tables, and create it again. Until then, its publisher keeps WAL." or nil
+    report.disabled) .. ". Its tables get no changes, and its publisher keeps WAL, until you set it up again: " ..
+    "https://www.postgresql.org/docs/current/app-pgdump.html#PG-DUMP-NOTES" or nil
   return work
 end
 
@@ -170,6 +178,7 @@ function lib.describe_settings(plan, report)
   local bare = (report.bare or {})[1] and " A dump without --create lacks the owner, the locale, the rights and the " ..
     "settings of its database, and even its name. Check them for " .. text.names(report.bare, 20) .. "."
   return "Dumps have no settings, so postgresql.conf and pg_hba.conf are those that the machine had." .. (bare or "") ..
+    (report.has_guessed_locale and " No server ran, so check the encoding and the locale of postgres and template1." or "") ..
     (has_roles and "" or " No dump has the roles, so create the logins of your clients again.") ..
     (has_roles and (report.roles or {})[1] and not (report.with_password or {})[1] and " No role has a password. If your " ..
       "clients need one, set it again." or "") ..

@@ -18,7 +18,8 @@ dump() {
 day() { date -d "$1 days ago" +%F; }
 in_shop() { sql "$1" "\\c ${3:-shop}"$'\n'"$2"; }
 create_shop() {
-	sql node1 "create user shop password 'first-secret'; create database shop owner shop; alter database shop set work_mem = '5MB'"
+	sql node1 "create user shop password 'first-secret'; create database shop owner shop ${1-};
+		alter database shop set work_mem = '5MB'"
 	in_shop node1 "set role shop; create table orders as select id, 'private-row' as note from generate_series(1, 5000) as id;
 		alter table orders add primary key (id); analyze orders"
 }
@@ -220,7 +221,7 @@ insert_before_rows() {
 
 @test "a folder that pg_dump has not finished fails, lacking data is named, and a table returns with its partitions" {
 	use_dumps
-	create_shop
+	create_shop "template template0 encoding 'UTF8'"
 	in_shop node1 "select lo_from_bytea(0, 'text'); create table parts (id int) partition by range (id);
 		create table first_part partition of parts default; insert into parts select generate_series(1, 100); analyze"
 	whole="rm -rf /tmp/shop; pg_dump -Fd -Z0 -f /tmp/shop shop"
@@ -245,4 +246,30 @@ insert_before_rows() {
 	load=${load//TABLE/parts}
 	on node1 "cd /; ${load//DATABASE/shop}"
 	same 100 in_shop node1 'select count(*) from parts'
+	load=$(grep -om 1 'sudo -u postgres [^ ]*createdb.*-f -' "$BATS_FILE_TMPDIR/$screen.out")
+	on node1 "cd /; ${load//DATABASE/shop}"
+	same UTF8 in_shop node1 'show server_encoding' shop_restored
+}
+
+@test "without a server, a restore names what it cannot compare, a link, and the tables that a partial dump drops" {
+	use_dumps
+	create_shop
+	in_shop node1 "create table prices as select 1 as id;
+		create view notes as select id, note from orders group by id order by note collate \"C\""
+	dump backup.tar.gz 'cd /tmp; pg_dump shop >shop.sql; tar cz shop.sql; rm shop.sql'
+	ends 4 'run postgresql/test-restore' 'unpack it'
+	on node1 'rm /srv/dumps/*; mkdir /srv/more; ln -s /srv/more /srv/dumps/daily'
+	dump "all-$(day 1).sql" "pg_dumpall | sed 's/COLLATE \"C\"/COLLATE absent/'"
+	tests 1 'CREATE OR REPLACE VIEW public.notes'
+	dump "all-$(day 1).sql" pg_dumpall
+	tests 0 'daily (a link'
+	dump prices.dump 'pg_dump -Fc -t prices shop'
+	on node1 "systemctl stop $unit; printf '%s\n' \"lc_time = 'C'\" >>$config/postgresql.conf"
+	ends 5 'run postgresql/restore --discard node1' 'has shop.public.orders, but' 'server is stopped'
+	ends 0 "$(said "$screen" | grep -oP 'quorate \Kunlock \S+' | head -n 1) --yes"
+	on node1 "rm /srv/dumps/daily /srv/dumps/prices.dump; find $data -mindepth 1 -delete
+		echo 'min_wal_size = 5MB' >>$config/postgresql.conf"
+	ends 0 'run postgresql/restore --discard node1' 'check the encoding'
+	same 'UTF8|5000' in_shop node1 "select pg_encoding_to_char(encoding), (select count(*) from orders)
+		from pg_database where datname = 'template1'"
 }

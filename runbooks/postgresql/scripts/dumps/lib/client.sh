@@ -12,7 +12,6 @@ ulimit -v 4194304
 harmless='^..... (DROP |SELECT pg_catalog.lo_unlink|ALTER .* DROP (CONSTRAINT|DEFAULT|IDENTITY)|CREATE TABLESPACE )'
 harmless="$harmless|^42710 CREATE ROLE |^42P06 CREATE SCHEMA \"?public|^42P04 CREATE DATABASE \"?template1"
 harmless="$harmless|^42P04 CREATE DATABASE \"?postgres|^42704 SET [a-z_]*timeout "
-harmless="$harmless|^(42704|3F000) CREATE OR REPLACE VIEW " # --clean first replaces a view that is part of a cycle
 # The messages of the other errors can quote a row: https://www.postgresql.org/docs/15/errcodes-appendix.html
 quotable='^(08|0A|23|2B|3D|3F|42[^6]|426[1-9]|53|54|55|57|58|F0)'
 
@@ -89,6 +88,8 @@ judge() {
       if (state == "") return
       if (statement ~ /^REFRESH MATERIALIZED VIEW / && (state ~ /^08/ || state == "55000" && unfilled)) {
         print "unfilled", substr(statement, 27, length(statement) - 27); unfilled++
+      } else if (statement ~ /^CREATE OR REPLACE VIEW / && message ~ /^(type|schema) .* does not exist$/) {
+        # --clean begins with a placeholder for a view in a cycle. If the type is lacking later, its own statement has failed.
       } else if (state " " statement !~ harmless) {
         if (is_in_function && state ~ /^42(883|P01|704|602)/ && !lacks_path++) print "needs_public"
         sub(/ *[(\047$].*| (WITH|AS|SET) .*|;$/, "", statement)

@@ -4,6 +4,7 @@
 #   create, plain   SQL with and without CREATE DATABASE   empty, other     no dump
 #   needs PROGRAM   this machine cannot unpack it          open             a program still writes it
 #   cut             pg_dumpall has ended before its first database and before the end of the roles
+#   link            it leads out of the folder. Root does not follow it, because postgres can have made it
 # CONTENT is `yes` for tables with their data, and `schema` for tables without. The search can read much of a file, so a BRIEF
 # reading of a server with tables omits it.
 . ./compression.sh # include
@@ -82,7 +83,9 @@ describe() {
   case $beginning in
   PGDMP*) describe_archive 0 ;;
   toc.dat*PGDMP*) describe_archive 512 ;;
-  *) describe_text "$beginning" ;;
+  *)
+    [ "$(tail -c +258 "$top" | head -c 5 | tr -d '\0')" != ustar ] || beginning=tar
+    describe_text "$beginning" ;;
   esac
 }
 
@@ -93,6 +96,9 @@ trap 'rm -f "$top"' EXIT
 root=$(pwd -P) files=$(list_files)
 [ -z "${BRIEF-}" ] || [ "${IS_EMPTY-}" != false ] || files=$(select_newest "$files")
 written=$line_end$(find /proc/[0-9]*/fd -maxdepth 1 -perm -u+w -lname "$root/*" -printf '%l\n' 2>/dev/null || true)$line_end
+find . -name '*quorate-side*' -prune -o -type l ! -name "*$tab*" -printf '%P\n' | while IFS= read -r link; do
+  case $(readlink -f "./$link") in "$root"/*) ;; *) printf 'dump\t%s\t0\t+0000\t0\tlink\t\t\t\n' "$link" ;; esac
+done
 printf '%s\n' "$files" | while IFS=$tab read -r path about; do
   file=./$path
   [ ! -d "$file" ] || file=$file/toc.dat

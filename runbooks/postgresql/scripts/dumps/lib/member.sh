@@ -11,7 +11,8 @@ print_origin() {
   "$BIN/pg_controldata" "$PGDATA" 2>/dev/null | awk -F ': *' -v version="$(read_version)" '
     /CRC checksum does not match/ { exit }
     /^Bytes per WAL segment/ { print "initdb --wal-segsize=" $2 / 1048576 }
-    /^Data page checksum version/ && ($2 || version >= 18) { print "initdb --" ($2 ? "" : "no-") "data-checksums" }'
+    /^Data page checksum version/ && ($2 || version >= 18) { print "initdb --" ($2 ? "" : "no-") "data-checksums" }' |
+    grep . || print_wal_size
   at_member query 2>/dev/null <<'SQL' || print_locale
 select 'initdb --' || option from pg_database as d, to_jsonb(d) as j, unnest(array[
   'encoding=' || pg_encoding_to_char(encoding), 'lc-collate=' || datcollate, 'lc-ctype=' || datctype,
@@ -26,8 +27,17 @@ SQL
       sed '/^quorate[.]/d; s/^/setting /' | tac)
 }
 
-# initdb writes the locale of the databases into this setting.
-print_locale() { echo "initdb --locale=$(read_setting lc_time 2>/dev/null || echo C.UTF-8)"; }
+# initdb writes the locale of the databases into this setting. With C, its own choice would be SQL_ASCII.
+print_locale() {
+  locale=$(read_setting lc_time 2>/dev/null) || locale=C.UTF-8
+  echo "initdb --locale=$locale"
+  case $locale in C | POSIX) echo 'initdb --encoding=UTF8' ;; esac
+}
+
+# A server does not start unless min_wal_size holds two WAL files.
+print_wal_size() {
+  ! read_setting min_wal_size 2>/dev/null | grep -qxE '([0-9]|[12][0-9]|3[01]) *(MB)?' || echo 'initdb --wal-segsize=1'
+}
 
 # Prints lines "tablespace NAME OWNER LOCATION", like the scan of a dump.
 print_member_tablespaces() {
@@ -53,6 +63,7 @@ with role as (
     || coalesce(' valid until ' || quote_literal(to_json(rolvaliduntil) #>> '{}'), '') from role where is_new
   union all select 3, format('alter role %I password %L', rolname, rolpassword) from role
     where is_new or rolreplication and not rolsuper or :'known'::jsonb ->> rolname = 'false'
+      or rolname in (select usename from pg_stat_replication)
   union all select 4, format('grant %s to %s', roleid::regrole, member::regrole) || case
     when j ? 'set_option' then format(' with admin %s, inherit %s, set %s', j -> 'admin_option', j -> 'inherit_option',
       j -> 'set_option')

@@ -162,8 +162,21 @@ create_missing_roles() {
   change -c 'select quote_ident(rolname) from pg_roles' | grep -vxFf "$notes/roles" >>"$notes/missing" || true
 }
 
+list_tables() {
+  (changed_database=$1; change -c "select current_database() || '.' || oid::regclass from pg_class
+    where relkind = 'r' and oid >= 16384" </dev/null)
+}
+
+# The tables that an earlier dump has loaded, and the dump that has replaced their database lacks.
+list_dropped_tables() {
+  print_note replaced-databases | while IFS= read -r name; do list_tables "$name"; done >"$notes/tables"
+  print_note replaced | grep -vxFf "$notes/tables" | head -n 100
+}
+
 # PostgreSQL drops no template, and no database with a subscription.
 drop_database() {
+  list_tables "$1" >>"$notes/replaced"
+  printf '%s\n' "$1" >>"$notes/replaced-databases"
   (changed_database=$1; change) <<'SQL'
 select format('alter subscription %I disable', subname), format('alter subscription %I set (slot_name = none)', subname),
   format('drop subscription %I', subname)
@@ -243,6 +256,8 @@ watch() {
   add '"outcome": "loaded"'
   add_lines errors "$(print_note errors)"
   add_lines missing_roles "$(list_missing_roles)"
+  add_lines dropped "$(list_dropped_tables)"
+  ! grep -q '^initdb --locale=' "$side/origin" || add '"has_guessed_locale": true'
   add_lines bare "$(print_note bare)"
   add_lines unfilled "$(read_notes unfilled "$notes"/load-*)"
   add_lines disabled "$(change -c 'select subname from pg_subscription order by 1')"
