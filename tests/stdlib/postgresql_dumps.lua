@@ -180,6 +180,7 @@ test("a dump of the schema replaces no dump with rows, whatever their kinds, siz
   local loads, plan = choose({}, dump("schema/a.sql", "plain", "schema", 0.3), dump("a.sql", "plain", true, 0.4))
   same("a=a.sql", loads)
   same(nil, plan.dumps.doubts[1])
+  has(select(2, choose({}, dump("b.sql", "plain", "schema", 0.3), dump("a.sql", "plain", true, 0.4))).dumps.doubts[1], "b.sql")
 end)
 
 test("a restore names each file that can be a dump and is left out, and a test fails if the server has its database", function()

@@ -104,6 +104,8 @@ local function list_doubts(found, chosen, plan, checked, databases, unused)
   doubts[#doubts + 1] = doubt_unused(unused, chosen, purpose)
   for _, choice in ipairs(chosen.loads) do
     doubts[#doubts + 1] = doubt_choice(found, chosen, choice, purpose)
+    doubts[#doubts + 1] = purpose == "restore" and choice.file.is_schema and choice.order ~= "fills" and
+      choice.file.path .. " has only the schema, and no rows." or nil
     doubts[#doubts + 1] = doubt_target(choice, plan.target.seconds)
     doubts[#doubts + 1] = purpose == "test" and doubt_name(choice.file, checked) or nil
   end

@@ -142,9 +142,7 @@ function lib.judge(plan, report, production)
       "--input backup=FILE." or nil
     doubts[#doubts + 1] = plan.dumps.has_unread_data and "The server is stopped, so quorate cannot tell whether it has " ..
       "further databases or tables. They would stay only in the copy of the old data." or nil
-    local empty = keys(filter(own, function(size) return size.tables > 0 and size.rows == 0 end))
-    doubts[#doubts + 1] = not any(own, function(size) return size.rows > 0 end) and "The dumps have no row." or
-      empty[1] and not plan.dumps.has_production and "The dumps of " .. text.names(empty, 20) .. " have no row." or nil
+    doubts[#doubts + 1] = not any(own, function(size) return size.rows > 0 end) and "The dumps have no row." or nil
     faults[#faults + 1] = (report.errors or {})[1] and "To load the dumps again after a correction, first give up this run " ..
       "with quorate unlock." or nil
     doubts[#doubts + 1] = plan.dumps.is_old and "The newest dump is " .. plan.age .. " old." or nil

@@ -69,7 +69,8 @@ keeps_secrets() { ! cat "$QUORATE_LAB"/journal.db* | grep -aoE 'private-row|firs
 		on node1 'rm -rf /srv/dumps'
 		dump backup.data "$command"
 		tests 0 'restore_check is true'
-		on node1 'truncate -s $(($(stat -c %s /srv/dumps/backup.data) * 9 / 10)) /srv/dumps/backup.data'
+		# On its standard output, pg_dump 17 repeats the table of contents at the end, and nothing reads this.
+		on node1 'truncate -s $(($(stat -c %s /srv/dumps/backup.data) * 7 / 10)) /srv/dumps/backup.data'
 		type_in 'quorate run postgresql/test-restore'
 		exits "$screen" 1 || exits "$screen" 4
 	done 4<<-'END'
@@ -110,7 +111,8 @@ insert_before_rows() {
 		alter system set archive_command = 'touch /tmp/reached';
 	END
 	ends 1 'run postgresql/restore --discard node1' 'has created the link'
-	same '' on node1 "find /tmp /var/lib/postgresql -name reached"
+	# In its own namespace, the ID of the postmaster can be that of a process of the copy.
+	same '' on node1 "find /tmp /var/lib/postgresql -name reached ! -path '$data.quorate-side-restore/data/*'"
 	same "$postmaster" on node1 "head -n 1 $data/postmaster.pid"
 	same '' on node1 "pgrep -f 'sleep 432[1]' || true"
 	printf '%s\n' "\\connect \"host=$socket dbname=shop\"" 'drop table public.orders;' | insert_before_rows

@@ -109,9 +109,13 @@ trap 'exit 143' HUP INT TERM
 side='' status=75
 while [ "$status" = 75 ]; do
   exec 9<&-
-  side=$(print_work | runuser -u postgres -- sh -es create) status=0
-  exec 9<"$side"
+  side=''
+  created=$(print_work | runuser -u postgres -- env CREATOR="$$ $begin" sh -es create) status=0
+  exec 9<"$created"
   flock 9
+  # A later run that has waited for the lock gets it between these commands.
+  [ "$(cat "$created/creator")" = "$$ $begin" ] || { echo 'Another run has replaced the side copy' >&2; exit 1; }
+  side=$created
   print_work | runuser -u postgres -- tee "$side/work" >/dev/null
   socket=$(work print_socket)
   load_all 2>&1 | work watch "$begin" "$NEEDS_PUBLIC" &

@@ -21,7 +21,7 @@ is_folder_whole() (
   cd "$folder" && [ -z "$(find . \( -name '[0-9]*.dat*' -o -name 'blobs*.toc*' \) -empty)" ] &&
     [ "$(find . -name '[0-9]*.dat' -exec tail -qc 2 {} + | tr -d '\n' | wc -c)" = 0 ] &&
     [ "$(find . -name 'blobs*.toc' -exec cat {} + | wc -l)" = "$(find . -name 'blob_*' | wc -l)" ] &&
-    for pair in zstd.zst lz4.lz4; do
+    for pair in gzip.gz zstd.zst lz4.lz4; do
       ! command -v "${pair%.*}" >/dev/null || find . -name "*.${pair#*.}" -exec "${pair%.*}" -tq {} + 2>/dev/null || exit
     done
 )
