@@ -134,7 +134,8 @@ insert_before_rows() {
 	type_in "command quorate run postgresql/test-restore --yes >run.out 2>&1 &
 		until grep -q 'start.* side.load' run.out; do kill -0 \$! || exit; sleep 0.1; done; sleep 2; kill -9 \$!"
 	on node1 'rm /srv/dumps/shop.gz; mv /tmp/shop.sql /srv/dumps'
-	tests 0 'shop (5000 rows)'
+	on node1 "for lock in /run/quorate-load-*.lock; do flock \$lock sleep 20 </dev/null >/dev/null 2>&1 & done"
+	tests 0 'shop (5000 rows)' 'Waiting for an earlier run'
 }
 
 @test "an error is named without its row, and only a person accepts it" {

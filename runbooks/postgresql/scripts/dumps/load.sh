@@ -37,7 +37,7 @@ confine() {
   SOCKETS=$(sed -n 's|^[^/@]* \(/.*\)$|\1|p' /proc/net/unix | grep -vF "$socket/" | sort -u)
   export SOCKETS
   shift 2
-  exec "$launcher" unshare --mount --net --ipc --pid --fork --mount-proc sh -ec "$confinement" sh "$@" 9<&-
+  exec "$launcher" unshare --mount --net --ipc --pid --fork --mount-proc sh -ec "$confinement" sh "$@" 8>&- 9<&-
 }
 
 # run_client ACTION KIND UNPACKER FOLDER [DATABASE]
@@ -104,18 +104,18 @@ load_all() {
   echo loaded
 }
 
+# The load of a killed run goes on, and its cleanup outlives its folder and the lock on it.
+exec 8>"/run/quorate-load-$(echo "$SIDE ${SIDE_OWNER-} $SIDE_FOLDER ${PGDATA-}" | cksum | cut -d ' ' -f 1).lock"
+flock -n 8 || { echo 'Waiting for an earlier run, which still loads dumps.' >&2; flock 8; }
+
 trap '[ $? = 0 ] || [ -z "$side" ] || [ ! -e "$side/remove" ] || runuser -u postgres -- sh "$side/remove"' EXIT
 trap 'exit 143' HUP INT TERM
 side='' status=75
 while [ "$status" = 75 ]; do
   exec 9<&-
-  side=''
-  created=$(print_work | runuser -u postgres -- env CREATOR="$$ $begin" sh -es create) status=0
-  exec 9<"$created"
+  side=$(print_work | runuser -u postgres -- sh -es create) status=0
+  exec 9<"$side"
   flock 9
-  # A later run that has waited for the lock gets it between these commands.
-  [ "$(cat "$created/creator")" = "$$ $begin" ] || { echo 'Another run has replaced the side copy' >&2; exit 1; }
-  side=$created
   print_work | runuser -u postgres -- tee "$side/work" >/dev/null
   socket=$(work print_socket)
   load_all 2>&1 | work watch "$begin" "$NEEDS_PUBLIC" &

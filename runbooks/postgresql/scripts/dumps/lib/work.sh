@@ -27,7 +27,6 @@ create() {
   trap remove_side EXIT
   create_side
   mkdir "$side/notes" "$side/settings"
-  echo "$CREATOR" >"$side/creator"
   if [ "$SOURCE" ]; then printf %s "$SOURCE" | base64 -d; else print_source; print_origin; fi >"$side/origin"
   set -- --no-sync --locale=C.UTF-8 --auth-local=peer --auth-host=scram-sha-256
   location=$(find_location pg_wal)
