@@ -175,10 +175,12 @@ static void ask_with(struct app *c, struct observed *o, struct seen *s, const st
     struct bind *b = bind_new(c->arena, &spec);
     const struct bind_want *wants;
     size_t n;
+    struct seen other = {};
     s->how = SEEN_UNASKED;
     while (s->how == SEEN_UNASKED && bind_step(b, &wants, &n, faults) == BIND_WANTS && n)
         for (size_t i = 0; i < n; i++) {
-            struct seen other = {.part = *wants[i].part}, *to = strcmp(other.part.name, s->part.name) ? &other : s;
+            other = (struct seen){.part = *wants[i].part};
+            struct seen *to = strcmp(other.part.name, s->part.name) ? &other : s;
             answer(c, to == s ? o->state : scratch, to, wants[i].with);
             bind_observed(b, wants[i].part, to->val ? to->val : val_unobserved(c->arena, to->why));
         }
