@@ -140,8 +140,8 @@ function lib.judge(plan, report, production)
     doubts[#doubts + 1] = (report.dropped or {})[1] and not production.rows and "The dump of the cluster has " ..
       text.names(report.dropped, 10) .. ", but a newer dump of the database does not. To take only the former, name it with " ..
       "--input backup=FILE." or nil
-    doubts[#doubts + 1] = plan.dumps.has_unread_data and "The server is stopped, so quorate cannot tell whether it has " ..
-      "further databases or tables. They would stay only in the copy of the old data." or nil
+    doubts[#doubts + 1] = plan.dumps.has_unread_data and "The server is stopped, so quorate has not compared it with the " ..
+      "dumps. A database or table without a dump stays only in the copy of the old data." or nil
     doubts[#doubts + 1] = not any(own, function(size) return size.rows > 0 end) and "The dumps have no row." or nil
     faults[#faults + 1] = (report.errors or {})[1] and "To load the dumps again after a correction, first give up this run " ..
       "with quorate unlock." or nil
