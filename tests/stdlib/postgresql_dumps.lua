@@ -106,7 +106,7 @@ test("a dump that was written until after the target is a doubt", function()
   same(nil, select(2, choose({ before = "2027-01-04 09:00Z" }, file "a_20270103.sql")).dumps.doubts[1])
 end)
 
-test("a table that the dumps lack, or its rows, owner or rights, is a doubt. A test accepts new or unlogged rows", function()
+test("a table that the dumps lack, or its rows, owner, rights or keys, is a doubt. A test accepts new rows", function()
   local function doubt(purpose, copied, present)
     local _, plan = choose({ purpose = purpose }, file "a.sql")
     local function objects(line)
@@ -121,6 +121,8 @@ test("a table that the dumps lack, or its rows, owner or rights, is a doubt. A t
   for _, marks in ipairs { "o", "r" } do
     has(doubt("test", "5 -" .. marks .. " a.public.users", "5 -or a.public.users"), "rights of a.public.users")
   end
+  has(doubt("test", "5 -or a.public.users", "5 -ori a.public.users"), "keys and indexes of a.public.users")
+  same(nil, doubt("test", "5 -ori a.public.users", "5 -or a.public.users"))
   for _, present in ipairs { "9 - a.public.queue", "900 -u a.public.queue" } do
     same(nil, doubt("test", "0 - a.public.queue", present))
     has(doubt("restore", "0 - a.public.queue", present), "a.public.queue")
@@ -168,6 +170,7 @@ end)
 test("a small dump of the same night is left out, and one that has shrunk is a doubt", function()
   local schema = file("schema/a.sql", { days = 0.3, bytes = 50 })
   same("a=a.sql", (choose({}, file "a.sql", schema)))
+  same("a=a_full.sql", (choose({ databases = { "a" } }, file "a_full.sql", file("a.sql", { days = 0.3, bytes = 50 }))))
   local function doubt(...) return select(2, choose({}, ...)).dumps.doubts[1] end
   has(doubt(file("a-20270105.sql", { bytes = 50 }), file("a-20270104.sql", { days = 1.4 })), "tenth")
   has(doubt(file("a-Mon.sql", { days = 0, bytes = 990 }), file("a-Tue.sql", { days = 0 })), "can be older")
@@ -180,7 +183,37 @@ test("a dump of the schema replaces no dump with rows, whatever their kinds, siz
   local loads, plan = choose({}, dump("schema/a.sql", "plain", "schema", 0.3), dump("a.sql", "plain", true, 0.4))
   same("a=a.sql", loads)
   same(nil, plan.dumps.doubts[1])
-  has(select(2, choose({}, dump("b.sql", "plain", "schema", 0.3), dump("a.sql", "plain", true, 0.4))).dumps.doubts[1], "b.sql")
+  loads, plan = choose({}, dump("schema/a.sql", "plain", "schema", 0.3), dump("a.sql", "plain", true, 9))
+  same("a=a.sql", loads)
+  assert(plan.dumps.is_old)
+end)
+
+test("a restore asks about a dump of the schema if it has loaded it", function()
+  local _, plan = choose({}, file("all.sql", { kind = "cluster", tables = true }), file("big.sql", { tables = "schema" }))
+  plan.size, plan.age = "1 kB", "1 s"
+  local function doubt(skipped)
+    return loaded.judge(plan, { rows = list { "1 5 a" }, skipped = list(skipped), seconds = 1 }).doubts[1]
+  end
+  has(doubt {}, "big.sql has only the schema")
+  same(nil, doubt { "2" })
+end)
+
+test("the dump before a damaged one is neither its copy nor a schema, but can be of the same day", function()
+  local function earlier(...)
+    return dumps.fill_plan({ purpose = "test", target = {} }, read(...), {}, {}).DAMAGED:match "%S+$"
+  end
+  same("backup=daily/a-20270103.sql", earlier(file "daily/a-20270105.sql", file "weekly/a-20270105.sql",
+    file("a-20270104.sql", { days = 1.4, tables = "schema" }), file("daily/a-20270103.sql", { days = 2.4, tables = true })))
+  same("backup=a-20270105-0100.sql", earlier(file "a-20270105-0200.sql", file "a-20270105-0100.sql"))
+end)
+
+test("the output of a job beside its dump fails no test, and a restore only names it", function()
+  local function plan(purpose)
+    local files = { file "a.sql", file("a.dump.out", { kind = "other", days = 0.39 }) }
+    return select(2, choose({ purpose = purpose, databases = { "a" } }, table.unpack(files))).dumps
+  end
+  same(0, #plan "test".faults + #plan "test".doubts)
+  has(plan "restore".doubts[1], "a.dump.out")
 end)
 
 test("a restore names each file that can be a dump and is left out, and a test fails if the server has its database", function()

@@ -72,16 +72,17 @@ local function find_subject(file, known, only)
 end
 
 -- A file that is no dump counts if its series has one. So does one with the name of a dump, such as shop.sql.gz, if it is
--- empty or the server has this database.
+-- empty, or if the server has this database and no dump has it.
 local function add_subjects(files, known, only)
-  local owners = {}
+  local owners, is_dumped = {}, {}
   for _, file in ipairs(sorted(filter(files, function(one) return is_dump[one.kind] end), "rank")) do
     file.is_good, file.subject = true, find_subject(file, known, only)
-    owners[file.series] = file.subject
+    owners[file.series], is_dumped[file.subject] = file.subject, true
   end
   for _, file in ipairs(filter(files, function(one) return not one.is_good end)) do
     local subject = names.is_named_like_dump(file.series) and find_subject(file, known, file.kind ~= "other" and only or nil)
-    file.subject = owners[file.series] or (file.kind ~= "other" or contains(known, file.database or "")) and subject or nil
+    local is_missed = subject and contains(known, file.database or "") and not is_dumped[subject]
+    file.subject = owners[file.series] or (file.kind ~= "other" or is_missed) and subject or nil
   end
 end
 
@@ -125,13 +126,25 @@ local function has_rows(file) return file.has_tables and not file.is_schema end
 
 local function is_same_job(file, other) return names.name_job(file.series) == names.name_job(other.series) end
 
--- Another job can dump only the schema or one table.
+local function is_of_earlier_night(file, other) return file.rank <= other.rank - night end
+
+-- Another job can dump only one table. But an earlier night of the same job must not hide that its dump has shrunk.
 local function choose_good(heads)
-  if any(heads, has_rows) then heads = filter(heads, function(file) return not file.is_schema end) end
   local rivals = filter(heads, function(file) return file.rank > heads[1].rank - day - night end)
   return find(rivals, function(file)
-    return not any(rivals, function(other) return is_tiny_beside(file, other) and not is_same_job(file, other) end)
+    return not any(rivals, function(other)
+      return is_tiny_beside(file, other) and not (is_same_job(file, other) and is_of_earlier_night(other, file))
+    end)
   end)
+end
+
+-- Another series can have a copy of the same dump.
+local function find_earlier(file, good)
+  local older = filter(good, function(other)
+    return other ~= file and (other.series == file.series and other.rank <= file.rank or is_of_earlier_night(other, file))
+  end)
+  local own = filter(older, function(other) return is_same_job(file, other) end)
+  return find(own, function(other) return names.is_named_like_dump(other.series) end) or own[1] or older[1]
 end
 
 -- The other files that can be the right one: `larger`, `twin` and `undated`, and `rival`, which is newer or
@@ -154,13 +167,12 @@ end
 -- → { file, earlier, bad, is_pinned }, and the alternatives
 local function choose_for_subject(files, is_pinned)
   local good = filter(files, "is_good")
-  local pinned, heads = find(good, is_pinned), list_heads(good)
+  local pinned = find(good, is_pinned)
+  if any(good, has_rows) then good = filter(good, function(file) return not file.is_schema end) end
+  local heads = list_heads(good)
   local file = pinned or choose_good(heads)
   if not file then return { bad = files[1] } end
-  local choice = { file = file, is_pinned = pinned ~= nil }
-  local older = filter(good, function(other) return other ~= file and other.rank <= file.rank end)
-  local own = filter(older, function(other) return is_same_job(file, other) end)
-  choice.earlier = find(own, function(other) return names.is_named_like_dump(other.series) end) or own[1] or older[1]
+  local choice = { file = file, is_pinned = pinned ~= nil, earlier = find_earlier(file, good) }
   if pinned then return choice end
   choice.bad = find(list_heads(files), function(head) return not head.is_good and head.rank > file.rank - night end)
   add_alternatives(choice, good, heads)

@@ -104,8 +104,6 @@ local function list_doubts(found, chosen, plan, checked, databases, unused)
   doubts[#doubts + 1] = doubt_unused(unused, chosen, purpose)
   for _, choice in ipairs(chosen.loads) do
     doubts[#doubts + 1] = doubt_choice(found, chosen, choice, purpose)
-    doubts[#doubts + 1] = purpose == "restore" and choice.file.is_schema and choice.order ~= "fills" and
-      choice.file.path .. " has only the schema, and no rows." or nil
     doubts[#doubts + 1] = doubt_target(choice, plan.target.seconds)
     doubts[#doubts + 1] = purpose == "test" and doubt_name(choice.file, checked) or nil
   end
@@ -241,7 +239,7 @@ function lib.fill_plan(plan, found, settings, options, databases)
   plan.dumps = {
     loads = map(chosen.loads, function(choice)
       local file = choice.file
-      return { path = file.path, kind = file.kind, database = file.database, time = file.time }
+      return { path = file.path, kind = file.kind, database = file.database, time = file.time, is_schema = file.is_schema }
     end),
     faults = map(take(chosen.bad, most_named), function(choice) return describe_bad(found, choice) end),
     doubts = list_doubts(found, chosen, plan, settings.restore_database, databases, unused), since = chosen.oldest.when,

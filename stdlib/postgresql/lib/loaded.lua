@@ -65,9 +65,9 @@ local function read_tables(objects)
 end
 
 -- A restore asks about each table. A nightly test must not warn of a queue that has got a few rows since the dump.
--- → a sentence on the tables of which the copy has nothing, and one on those without their owner or rights
+-- → a sentence on the tables of which the copy has nothing, and a list of those on incomplete tables
 local function compare_tables(plan, report, production, undumped)
-  local own, lacking, ownerless = {}, list{}, list{}
+  local own, lacking, ownerless, keyless = {}, list{}, list{}, list{}
   for _, one in ipairs(read_tables(report)) do own[one.name] = one end
   for _, present in ipairs(read_tables(production)) do
     local loaded, owner = own[present.name], string.match(present.name, "^(.*)%.pg_catalog%.pg_largeobject$")
@@ -76,14 +76,18 @@ local function compare_tables(plan, report, production, undumped)
     if not any(undumped, function(database) return string.sub(present.name, 1, #database + 1) == database .. "." end) then
       if not loaded or counts and loaded.rows == 0 then
         lacking[#lacking + 1] = owner and "the large objects of " .. owner or present.name
-      elseif lacks "o" or lacks "r" then
-        ownerless[#ownerless + 1] = present.name
+      else
+        if lacks "o" or lacks "r" then ownerless[#ownerless + 1] = present.name end
+        if lacks "i" then keyless[#keyless + 1] = present.name end
       end
     end
   end
-  return lacking[1] and "Production has data that the dumps lack completely: " .. text.names(lacking, 10) .. ".",
-    ownerless[1] and "The dumps lack the owner or the rights of " .. text.names(ownerless, 10) .. ", so clients can be " ..
-      "refused. Omit --no-owner and --no-privileges."
+  local incomplete = list{}
+  incomplete[#incomplete + 1] = ownerless[1] and "The dumps lack the owner or the rights of " .. text.names(ownerless, 10) ..
+    ", so clients can be refused. Omit --no-owner and --no-privileges."
+  incomplete[#incomplete + 1] = keyless[1] and "The dumps lack all keys and indexes of " .. text.names(keyless, 10) ..
+    ". If these are older than the dumps, omit --section."
+  return lacking[1] and "Production has data that the dumps lack completely: " .. text.names(lacking, 10) .. ".", incomplete
 end
 
 local function describe_undumped(report, production, undumped)
@@ -91,6 +95,15 @@ local function describe_undumped(report, production, undumped)
   local guessed = filter(strangers, function(name) return contains(report.bare or {}, name) end)
   return "No dump has the " .. name_all("database", "databases", undumped) .. "." .. (guessed[1] and " If the file of " ..
     guessed[1] .. " is its dump, give this file the name of the database." or "")
+end
+
+-- A load skips a dump of the schema if the dump of the cluster has its database.
+local function describe_rowless(plan, report)
+  local paths = list{}
+  for number, load in ipairs(plan.dumps.loads) do
+    if load.is_schema and not contains(report.skipped or {}, tostring(number)) then paths[#paths + 1] = load.path end
+  end
+  return paths[1] and text.names(paths, most_named) .. text.plural(#paths, " has", " have") .. " only the schema, and no rows."
 end
 
 local function describe_missing_roles(names) return "No dump has the " .. name_all("role", "roles", names) end
@@ -121,7 +134,7 @@ function lib.judge(plan, report, production)
   production = production or {}
   local undumped, own = list_undumped(report, production), read_rows(report)
   local small, partial = compare_sizes(report, production, undumped)
-  local lacking, ownerless = compare_tables(plan, report, production, undumped)
+  local lacking, incomplete = compare_tables(plan, report, production, undumped)
   local faults, doubts = concat(plan.dumps.faults, lib.list_errors(plan, report), small), copy(plan.dumps.doubts)
   local with_tables = keys(filter(read_rows(production), function(size) return size.tables > 0 end))
   local has_nothing = with_tables[1] and all(with_tables, function(name) return contains(undumped, name) end)
@@ -130,13 +143,14 @@ function lib.judge(plan, report, production)
   for _, sentence in ipairs(lacking and { lacking } or partial) do -- the lists of tables have a limit
     table.insert(small[1] and faults or doubts, sentence)
   end
-  doubts[#doubts + 1] = ownerless
+  doubts = concat(doubts, incomplete)
   doubts[#doubts + 1] = report.lacks_member_roles and "quorate could not copy the roles and passwords of the running server, " ..
     "so the copy has only those of the dumps." or nil
   doubts[#doubts + 1] = unread[1] and "quorate could not compare a dump, because in production " .. unread[1] .. "." or nil
   doubts[#doubts + 1] = plan.dumps.has_production and not production.rows and "quorate could not read the databases of " ..
     "production, so one can lack a dump." or nil
   if plan.purpose ~= "test" then
+    doubts[#doubts + 1] = describe_rowless(plan, report)
     doubts[#doubts + 1] = (report.dropped or {})[1] and not production.rows and "The dump of the cluster has " ..
       text.names(report.dropped, 10) .. ", but a newer dump of the database does not. To take only the former, name it with " ..
       "--input backup=FILE." or nil

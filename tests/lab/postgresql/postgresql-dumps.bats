@@ -242,6 +242,8 @@ insert_before_rows() {
 	in_shop node1 'grant select on orders to public; grant select on parts to shop; revoke all on parts from shop'
 	dump shop.dump 'pg_dump --create --no-owner shop'
 	tests 0 'rights of shop.public.orders,'
+	dump shop.dump 'pg_dump --create --section=pre-data --section=data shop'
+	tests 0 'keys and indexes of shop.public.orders.'
 	dump shop.dump 'pg_dump -Fc shop'
 	in_shop node1 'drop table parts'
 	ends 5 'run postgresql/restore'
@@ -264,6 +266,8 @@ insert_before_rows() {
 	on node1 'rm /srv/dumps/*; mkdir /srv/more; ln -s /srv/more /srv/dumps/daily'
 	dump "all-$(day 1).sql" "pg_dumpall | sed 's/COLLATE \"C\"/COLLATE absent/'"
 	tests 1 'CREATE OR REPLACE VIEW public.notes'
+	dump "all-$(day 1).sql" "pg_dumpall | sed 's/COLLATE \"C\"/::absent.text/'"
+	tests 1 'CREATE OR REPLACE VIEW public.notes' 'schema "absent"'
 	dump "all-$(day 1).sql" pg_dumpall
 	tests 0 'daily (a link'
 	dump prices.dump 'pg_dump -Fc -t prices shop'
@@ -275,4 +279,35 @@ insert_before_rows() {
 	ends 0 'run postgresql/restore --discard node1' 'check the encoding'
 	same 'UTF8|5000' in_shop node1 "select pg_encoding_to_char(encoding), (select count(*) from orders)
 		from pg_database where datname = 'template1'"
+}
+
+@test "a folder with each compression loads, also with an empty large object, and fails if one file is cut" {
+	use_dumps
+	create_shop
+	in_shop node1 "select lo_create(0); create table second as table orders; create table third as table orders; analyze"
+	methods=(1)
+	((version < 16)) || methods+=(lz4 zstd)
+	for method in "${methods[@]}"; do
+		dump job.log "rm -rf /tmp/shop; pg_dump -Fd -Z $method -f /tmp/shop shop"
+		on node1 'rm -rf /srv/dumps/*; mv /tmp/shop /srv/dumps'
+		tests 0 '15000 rows'
+		on node1 'truncate -s -20 $(ls /srv/dumps/shop/[0-9]*.dat.* | tail -n 1)'
+		tests 1 'empty or cut'
+	done
+}
+
+@test "a restore asks about a database with only its schema, and if the server has stopped before it gave its roles" {
+	use_dumps
+	create_shop
+	sql node1 'create database big; create user reader'
+	in_shop node1 'create table log (id int)' big
+	dump all.sql 'pg_dumpall --exclude-database=big'
+	for name in big shop; do dump "$name.sql" "pg_dump --schema-only $name"; done
+	ends 5 'run postgresql/restore --discard node1' 'big.sql has only the schema'
+	ends 0 "$(said "$screen" | grep -oP 'quorate \Kunlock \S+' | head -n 1) --yes"
+	on node1 'rm /srv/dumps/*'
+	dump shop.dump 'pg_dump -Fc shop'
+	stop="until pgrep -fx 'flock 8'; do sleep 0.2; done; systemctl stop $unit"
+	on node1 "flock /run/quorate-load-*.lock sh -c \"$stop\" </dev/null >/dev/null 2>&1 &"
+	ends 5 'run postgresql/restore --discard node1' 'could not copy the roles'
 }

@@ -10,8 +10,8 @@ ask_each() {
 }
 
 # add_rows CLIENT MOST: adds the roles, a line "TABLES ROWS DATABASE" for each database, and a line "ROWS -MARKS DATABASE.TABLE"
-# for the MOST largest tables. The marks: o has an owner other than postgres, r has rights, u is unlogged. The rows are the
-# planner's estimate, which costs no scan. A dump lacks the tables of extensions.
+# for the MOST largest tables. The marks: o has an owner other than postgres, r has rights, i has an index, u is unlogged.
+# The rows are the planner's estimate, which costs no scan. A dump lacks the tables of extensions.
 add_rows() {
   add_lines roles "$("$1" -d postgres -c 'select quote_ident(rolname) from pg_roles where oid >= 16384 order by 1')"
   add_lines with_password "$("$1" -d postgres -c 'select quote_ident(rolname) from pg_authid
@@ -23,8 +23,9 @@ add_rows() {
   add_lines rows "$(ask_each "$1" "select count(*) || ' ' || coalesce(sum(n), 0) || ' ' || current_database()
     from ($tables) as t where oid >= 16384 and relpersistence = 'p'")"
   add_lines tables "$(ask_each "$1" "select concat(n, ' -', case when relowner <> 10 then 'o' end,
-      case when oid >= 16384 and relacl <> pg_catalog.acldefault('r', relowner) then 'r' end, nullif(relpersistence, 'p'), ' ',
-      current_database(), '.', relnamespace::regnamespace, '.', relname)
+      case when oid >= 16384 and relacl <> pg_catalog.acldefault('r', relowner) then 'r' end,
+      case when t.oid in (select indrelid from pg_catalog.pg_index where indisvalid) then 'i' end,
+      nullif(relpersistence, 'p'), ' ', current_database(), '.', relnamespace::regnamespace, '.', relname)
     from ($tables) as t where oid >= 16384 or relname = 'pg_largeobject' and n > 0" | sort -k 1,1nr -k 3 | head -n "$2")"
 }
 

@@ -16,15 +16,21 @@ harmless="$harmless|^42P04 CREATE DATABASE \"?postgres|^42704 SET [a-z_]*timeout
 quotable='^(08|0A|23|2B|3D|3F|42[^6]|426[1-9]|53|54|55|57|58|F0)'
 
 # pg_dump writes toc.dat first, and pg_restore takes an empty or cut file for the end of its data. The data of a table ends with
-# an empty line, and a large object is listed after its file is written (pg_backup_directory.c).
+# an empty line, and a large object is listed after its file is written (pg_backup_directory.c). The file of an empty large
+# object can have no byte. Without -m, lz4 takes its second file for the output (lz4(1) of 1.9.4).
 is_folder_whole() (
   cd "$folder" && [ -z "$(find . \( -name '[0-9]*.dat*' -o -name 'blobs*.toc*' \) -empty)" ] &&
     [ "$(find . -name '[0-9]*.dat' -exec tail -qc 2 {} + | tr -d '\n' | wc -c)" = 0 ] &&
     [ "$(find . -name 'blobs*.toc' -exec cat {} + | wc -l)" = "$(find . -name 'blob_*' | wc -l)" ] &&
-    for pair in gzip.gz zstd.zst lz4.lz4; do
-      ! command -v "${pair%.*}" >/dev/null || find . -name "*.${pair#*.}" -exec "${pair%.*}" -tq {} + 2>/dev/null || exit
-    done
+    test_packed gz gzip && test_packed zst zstd && test_packed lz4 lz4 -m
 )
+
+# test_packed ENDING PROGRAM [OPTION]
+test_packed() {
+  ending=$1
+  shift
+  ! command -v "$1" >/dev/null || find . -name "*.$ending" ! -empty -exec "$@" -tq {} + 2>/dev/null
+}
 
 # psql loads each format, so that one rule judges the errors.
 print_sql() {
@@ -88,8 +94,6 @@ judge() {
       if (state == "") return
       if (statement ~ /^REFRESH MATERIALIZED VIEW / && (state ~ /^08/ || state == "55000" && unfilled)) {
         print "unfilled", substr(statement, 27, length(statement) - 27); unfilled++
-      } else if (statement ~ /^CREATE OR REPLACE VIEW / && message ~ /^(type|schema) .* does not exist$/) {
-        # --clean begins with a placeholder for a view in a cycle. If the type is lacking later, its own statement has failed.
       } else if (state " " statement !~ harmless) {
         if (is_in_function && state ~ /^42(883|P01|704|602)/ && !lacks_path++) print "needs_public"
         sub(/ *[(\047$].*| (WITH|AS|SET) .*|;$/, "", statement)
@@ -108,7 +112,12 @@ judge() {
     }
     /^quorate: the unpacker has failed$/ { is_damaged = 1 }
     /^CONTEXT: +(SQL|PL\/pgSQL) function / { is_in_function = 1 }
-    /^(psql:<stdin>:[0-9]+: )?STATEMENT: / { sub(/^[^S]*STATEMENT: +/, ""); sub(/ +$/, ""); end_error($0) }
+    /^(psql:<stdin>:[0-9]+: )?STATEMENT: / {
+      sub(/^[^S]*STATEMENT: +/, ""); sub(/ +$/, "")
+      # --clean begins with a placeholder for a view in a cycle, before its types exist. The query of a real view is indented.
+      if (/^CREATE OR REPLACE VIEW .* AS$/ && (getline query) > 0 && query ~ /^SELECT\r?$/) state = ""
+      end_error($0)
+    }
     /^(pg_restore|gzip|zstd|xz|bzip2|lz4): / && !said++ { print "said", substr($0, 1, 200) }
     /^psql:.*WARNING: .*quorate: the end$/ && !is_damaged { print "complete" }
     END { end_error(""); if (errors) print "error", errors, first }'

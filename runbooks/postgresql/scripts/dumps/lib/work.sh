@@ -150,7 +150,7 @@ take_member_roles() {
   known='{}'
   [ ! -e "$notes/has-roles" ] ||
     known=$(change -c "select replace(json_object_agg(rolname, rolpassword is not null)::text, '\$', '\\u0024') from pg_authid")
-  at_member query -c select >/dev/null 2>&1 || return 0
+  [ "$MEMBER_SOCKET" ] || return 0
   statements=$(print_member_roles "$known" 2>/dev/null) && printf '%s\n' "$statements" | change -1 -f - >/dev/null 2>&1 ||
     touch "$notes/lacks-member-roles"
 }
@@ -190,7 +190,7 @@ open_dump() {
   echo "loading $5" >"$notes/progress"
   case $2 in roles | cluster) touch "$notes/has-roles"; echo postgres; return ;; esac
   take_member_roles
-  if [ "$4" = fills ] && has_database "$3"; then return; fi
+  if [ "$4" = fills ] && has_database "$3"; then echo "$1" >>"$notes/skipped"; return; fi
   create_missing_roles "$1"
   if [ "$3" != template1 ] && has_database "$3"; then drop_database "$3"; fi
   case $2:$3 in plain:*) printf '%s\n' "$3" ;; *:template1) echo postgres ;; *) echo template1 ;; esac
@@ -258,6 +258,7 @@ watch() {
   add_lines missing_roles "$(list_missing_roles)"
   add_lines dropped "$(list_dropped_tables)"
   ! grep -q '^initdb --locale=' "$side/origin" || add '"has_guessed_locale": true'
+  add_lines skipped "$(print_note skipped)"
   add_lines bare "$(print_note bare)"
   add_lines unfilled "$(read_notes unfilled "$notes"/load-*)"
   add_lines disabled "$(change -c 'select subname from pg_subscription order by 1')"
