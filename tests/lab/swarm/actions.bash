@@ -33,9 +33,10 @@ to_run() {
 	done | grep -vE "^($(left_to_runbooks | paste -sd '|'))( |$)" | sort
 }
 
-# These calls need a fault that only their runbooks prepare. The tours, reinit.bats and standalone.bats run these runbooks.
+# These calls need a fault or a server that only their runbooks prepare. The tours run these runbooks, and so do the files reinit,
+# standalone, app-stacks, postgresql-dumps and redis-start.
 left_to_runbooks() {
-	printf '%s\n' {ucp,dtr}.copy_volumes etcd.read_log_end \
+	printf '%s\n' {ucp,dtr}.copy_volumes etcd.read_log_end postgresql.check_age redis.compare_keys swarm.block_volumes \
 		swarm.{add_labels,check_unlock_key,forget_place,forward_addresses,remove_leftovers,repair_engine,restart_engine} \
 		swarm.{dissolve,name_new_volumes,restore_containers,start_container} 'swarm.archive with origin' \
 		'swarm.unpack with '{lose_tasks,may_be_older,replaces} \
