@@ -188,6 +188,13 @@ test("a dump of the schema replaces no dump with rows, whatever their kinds, siz
   assert(plan.dumps.is_old)
 end)
 
+test("a job whose dumps have lost their rows does not hide behind an earlier night", function()
+  local broken = file("daily/a-20270105.sql", { tables = "schema", bytes = 50 })
+  local function whole(folder) return file(folder .. "/a-20270104.sql", { tables = true, days = 1.4 }) end
+  same("a=daily/a-20270105.sql", (choose({}, broken, whole "daily", whole "weekly")))
+  has(select(2, choose({}, broken, whole "daily", whole "other")).dumps.doubts[1], "backup=daily/a-20270105.sql")
+end)
+
 test("a restore asks about a dump of the schema if it has loaded it", function()
   local _, plan = choose({}, file("all.sql", { kind = "cluster", tables = true }), file("big.sql", { tables = "schema" }))
   plan.size, plan.age = "1 kB", "1 s"

@@ -124,6 +124,12 @@ end
 
 local function has_rows(file) return file.has_tables and not file.is_schema end
 
+-- A job can dump only the schema on purpose. But a series that has had rows is broken if it gets none.
+local function without_schema_jobs(good)
+  local had_rows = to_map(unique(map(filter(good, has_rows), "series")), function(series) return series end)
+  return filter(good, function(file) return not (next(had_rows) and file.is_schema) or had_rows[file.series] ~= nil end)
+end
+
 local function is_same_job(file, other) return names.name_job(file.series) == names.name_job(other.series) end
 
 local function is_of_earlier_night(file, other) return file.rank <= other.rank - night end
@@ -141,7 +147,8 @@ end
 -- Another series can have a copy of the same dump.
 local function find_earlier(file, good)
   local older = filter(good, function(other)
-    return other ~= file and (other.series == file.series and other.rank <= file.rank or is_of_earlier_night(other, file))
+    local is_earlier = other.series == file.series and other.rank <= file.rank or is_of_earlier_night(other, file)
+    return is_earlier and other ~= file and not other.is_schema
   end)
   local own = filter(older, function(other) return is_same_job(file, other) end)
   return find(own, function(other) return names.is_named_like_dump(other.series) end) or own[1] or older[1]
@@ -159,16 +166,14 @@ local function add_alternatives(choice, good, heads)
       not is_tiny_beside(other, file)
   end) or nil
   choice.undated = file.is_ranked and find(good, function(other) return not other.is_ranked and not other.is_partial end) or nil
-  choice.rival = find(heads, function(other)
-    return not other.is_schema and (other.rank > file.rank or not is_same_job(file, other))
-  end)
+  choice.rival = find(heads, function(other) return other.rank > file.rank or not is_same_job(file, other) end)
 end
 
 -- → { file, earlier, bad, is_pinned }, and the alternatives
 local function choose_for_subject(files, is_pinned)
   local good = filter(files, "is_good")
   local pinned = find(good, is_pinned)
-  if any(good, has_rows) then good = filter(good, function(file) return not file.is_schema end) end
+  good = without_schema_jobs(good)
   local heads = list_heads(good)
   local file = pinned or choose_good(heads)
   if not file then return { bad = files[1] } end
