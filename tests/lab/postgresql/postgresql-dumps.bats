@@ -294,6 +294,9 @@ insert_before_rows() {
 		on node1 'truncate -s -20 $(ls /srv/dumps/shop/[0-9]*.dat.* | tail -n 1)'
 		tests 1 'empty or cut'
 	done
+	dump job.log 'rm -rf /tmp/shop; pg_dump -Fd -Z 1 -f /tmp/shop shop; : >$(ls /tmp/shop/blob_*)'
+	on node1 'rm -rf /srv/dumps/*; mv /tmp/shop /srv/dumps'
+	tests 1 'empty or cut'
 }
 
 @test "a restore asks about a database with only its schema, and if the server has stopped before it gave its roles" {

@@ -17,7 +17,7 @@ quotable='^(08|0A|23|2B|3D|3F|42[^6]|426[1-9]|53|54|55|57|58|F0)'
 
 # pg_dump writes toc.dat first, and pg_restore takes an empty or cut file for the end of its data. The data of a table ends with
 # an empty line, and a large object is listed after its file is written (pg_backup_directory.c). The file of an empty large
-# object can have no byte. Without -m, lz4 takes its second file for the output (lz4(1) of 1.9.4).
+# object can have no byte, except with gzip. Without -m, lz4 takes its second file for the output (lz4(1) of 1.9.4).
 is_folder_whole() (
   cd "$folder" && [ -z "$(find . \( -name '[0-9]*.dat*' -o -name 'blobs*.toc*' \) -empty)" ] &&
     [ "$(find . -name '[0-9]*.dat' -exec tail -qc 2 {} + | tr -d '\n' | wc -c)" = 0 ] &&
@@ -29,7 +29,7 @@ is_folder_whole() (
 test_packed() {
   ending=$1
   shift
-  ! command -v "$1" >/dev/null || find . -name "*.$ending" ! -empty -exec "$@" -tq {} + 2>/dev/null
+  ! command -v "$1" >/dev/null || find . -name "*.$ending" \( ! -empty -o -name '*.gz' \) -exec "$@" -tq {} + 2>/dev/null
 }
 
 # psql loads each format, so that one rule judges the errors.
