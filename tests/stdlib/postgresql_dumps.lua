@@ -193,6 +193,24 @@ test("a job whose dumps have lost their rows does not hide behind an earlier nig
   local function whole(folder) return file(folder .. "/a-20270104.sql", { tables = true, days = 1.4 }) end
   same("a=daily/a-20270105.sql", (choose({}, broken, whole "daily", whole "weekly")))
   has(select(2, choose({}, broken, whole "daily", whole "other")).dumps.doubts[1], "backup=daily/a-20270105.sql")
+  for old, days in pairs { ["a-20270101.sql"] = 4.4, ["a-20260105.sql"] = 365.4 } do
+    same("a=a.sql b=b.sql", (choose({}, file("a.sql", { tables = "schema" }), file(old, { tables = true, days = days }),
+                                    file "b.sql")))
+  end
+end)
+
+test("of a job's two formats, the one with rows wins, and a compressed one is no doubt for a test", function()
+  local function archive(path, bytes, days)
+    return file(path, { kind = "archive", database = "a", tables = true, bytes = bytes, days = days })
+  end
+  same("a=a-20270105.dump", (choose({}, archive("a-20270105.dump", 1000, 0.4),
+    file("a-20270105.sql", { tables = "schema", days = 0.39 }), file("a-20261220.sql", { tables = true, days = 16.4 }))))
+  for path, small in pairs { ["a.dump"] = archive("a.dump", 50, 0.39),
+                             ["a.sql.gz"] = file("a.sql.gz", { tables = true, bytes = 50, days = 0.39 }) } do
+    local loads, plan = choose({ purpose = "test" }, file("a.sql", { tables = true }), small)
+    same("a=" .. path, loads)
+    same(nil, plan.dumps.doubts[1])
+  end
 end)
 
 test("a restore asks about a dump of the schema if it has loaded it", function()
@@ -212,6 +230,7 @@ test("the dump before a damaged one is neither its copy nor a schema, but can be
   same("backup=daily/a-20270103.sql", earlier(file "daily/a-20270105.sql", file "weekly/a-20270105.sql",
     file("a-20270104.sql", { days = 1.4, tables = "schema" }), file("daily/a-20270103.sql", { days = 2.4, tables = true })))
   same("backup=a-20270105-0100.sql", earlier(file "a-20270105-0200.sql", file "a-20270105-0100.sql"))
+  same("backup=a.sql", earlier(file("a.dump", { kind = "archive", database = "a", bytes = 300 }), file("a.sql", { days = 0.5 })))
 end)
 
 test("the output of a job beside its dump fails no test, and a restore only names it", function()
@@ -221,6 +240,14 @@ test("the output of a job beside its dump fails no test, and a restore only name
   end
   same(0, #plan "test".faults + #plan "test".doubts)
   has(plan "restore".doubts[1], "a.dump.out")
+end)
+
+test("a dump of an earlier night does not excuse a file with an error text", function()
+  for old, days in pairs { ["a-20270101.sql"] = 4.4, ["a-20260105.sql"] = 365.4 } do
+    local _, plan = choose({ purpose = "test", databases = { "a", "b" } }, file("a.sql", { kind = "other" }),
+                           file(old, { days = days }), file "b.sql")
+    has(plan.dumps.faults[1], "a.sql, is no dump")
+  end
 end)
 
 test("a restore names each file that can be a dump and is left out, and a test fails if the server has its database", function()

@@ -61,6 +61,8 @@ local function add_times(files, now)
   end
 end
 
+local function is_of_earlier_night(file, other) return file.rank <= other.rank - night end
+
 -- ---- what each file is a dump of
 
 local function find_subject(file, known, only)
@@ -72,16 +74,17 @@ local function find_subject(file, known, only)
 end
 
 -- A file that is no dump counts if its series has one. So does one with the name of a dump, such as shop.sql.gz, if it is
--- empty, or if the server has this database and no dump has it.
+-- empty, or if the server has this database and no dump of this night has it.
 local function add_subjects(files, known, only)
-  local owners, is_dumped = {}, {}
+  local owners, newest = {}, {}
   for _, file in ipairs(sorted(filter(files, function(one) return is_dump[one.kind] end), "rank")) do
     file.is_good, file.subject = true, find_subject(file, known, only)
-    owners[file.series], is_dumped[file.subject] = file.subject, true
+    owners[file.series], newest[file.subject] = file.subject, file
   end
   for _, file in ipairs(filter(files, function(one) return not one.is_good end)) do
     local subject = names.is_named_like_dump(file.series) and find_subject(file, known, file.kind ~= "other" and only or nil)
-    local is_missed = subject and contains(known, file.database or "") and not is_dumped[subject]
+    local is_missed = subject and contains(known, file.database or "") and
+      (not newest[subject] or is_of_earlier_night(newest[subject], file))
     file.subject = owners[file.series] or (file.kind ~= "other" or is_missed) and subject or nil
   end
 end
@@ -124,22 +127,33 @@ end
 
 local function has_rows(file) return file.has_tables and not file.is_schema end
 
--- A job can dump only the schema on purpose. But a series that has had rows is broken if it gets none.
+-- Another job, or a second series beside one with rows, can have only the schema on purpose. But a job that has had rows is
+-- broken if a night gets none.
 local function without_schema_jobs(good)
-  local had_rows = to_map(unique(map(filter(good, has_rows), "series")), function(series) return series end)
-  return filter(good, function(file) return not (next(had_rows) and file.is_schema) or had_rows[file.series] ~= nil end)
+  local newest = {}
+  for _, file in ipairs(filter(good, has_rows)) do
+    local job = names.name_job(file.series)
+    newest[job] = newest[job] or file
+  end
+  return filter(good, function(file)
+    if not (file.is_schema and next(newest)) then return true end
+    local whole = newest[names.name_job(file.series)]
+    return whole ~= nil and (whole.series == file.series or is_of_earlier_night(whole, file))
+  end)
 end
 
 local function is_same_job(file, other) return names.name_job(file.series) == names.name_job(other.series) end
 
-local function is_of_earlier_night(file, other) return file.rank <= other.rank - night end
+local function find_ending(file) return string.match(file.series, "%.%w+$") end
 
--- Another job can dump only one table. But an earlier night of the same job must not hide that its dump has shrunk.
+-- A small dump can have only one table. But within a job, another format explains the size, and an earlier night must not hide
+-- that the dump has shrunk.
 local function choose_good(heads)
   local rivals = filter(heads, function(file) return file.rank > heads[1].rank - day - night end)
   return find(rivals, function(file)
     return not any(rivals, function(other)
-      return is_tiny_beside(file, other) and not (is_same_job(file, other) and is_of_earlier_night(other, file))
+      return is_tiny_beside(file, other) and
+        not (is_same_job(file, other) and (is_of_earlier_night(other, file) or find_ending(file) ~= find_ending(other)))
     end)
   end)
 end
@@ -147,7 +161,8 @@ end
 -- Another series can have a copy of the same dump.
 local function find_earlier(file, good)
   local older = filter(good, function(other)
-    local is_earlier = other.series == file.series and other.rank <= file.rank or is_of_earlier_night(other, file)
+    local is_earlier = other.series == file.series and other.rank <= file.rank or is_of_earlier_night(other, file) or
+      other.rank < file.rank and other.bytes ~= file.bytes
     return is_earlier and other ~= file and not other.is_schema
   end)
   local own = filter(older, function(other) return is_same_job(file, other) end)

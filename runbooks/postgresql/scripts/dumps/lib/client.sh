@@ -17,7 +17,7 @@ quotable='^(08|0A|23|2B|3D|3F|42[^6]|426[1-9]|53|54|55|57|58|F0)'
 
 # pg_dump writes toc.dat first, and pg_restore takes an empty or cut file for the end of its data. The data of a table ends with
 # an empty line, and a large object is listed after its file is written (pg_backup_directory.c). The file of an empty large
-# object can have no byte, except with gzip. Without -m, lz4 takes its second file for the output (lz4(1) of 1.9.4).
+# object has no byte, except with gzip (pg_dump 17.12). Without -m, lz4 takes its second file for the output (lz4(1) of 1.9.4).
 is_folder_whole() (
   cd "$folder" && [ -z "$(find . \( -name '[0-9]*.dat*' -o -name 'blobs*.toc*' \) -empty)" ] &&
     [ "$(find . -name '[0-9]*.dat' -exec tail -qc 2 {} + | tr -d '\n' | wc -c)" = 0 ] &&
@@ -115,6 +115,7 @@ judge() {
     /^(psql:<stdin>:[0-9]+: )?STATEMENT: / {
       sub(/^[^S]*STATEMENT: +/, ""); sub(/ +$/, "")
       # --clean begins with a placeholder for a view in a cycle, before its types exist. The query of a real view is indented.
+      # Source: createDummyViewAsClause() in pg_dump.c, seen with 15 and 17.
       if (/^CREATE OR REPLACE VIEW .* AS$/ && (getline query) > 0 && query ~ /^SELECT\r?$/) state = ""
       end_error($0)
     }
