@@ -219,7 +219,9 @@ static bool has_waiting_fault(const struct diagnosis *d) {
 
 void diagnosis_show(struct app *c, const struct diagnosis *d, enum diagnosis_form form, struct buf *b) {
     struct layer_line *layers = arena_array(c->arena, struct layer_line, d->seen.n + 1);
-    struct findings_words w = {.site = c->site->name, .probed = d->anything, .layers = layers, .first = d->first,
+    /* A look with a focus does not count the faults of the other clusters. */
+    const char *subject = d->focus ? arena_printf(c->arena, "a part of %s", c->site->name) : c->site->name;
+    struct findings_words w = {.site = subject, .probed = d->anything, .layers = layers, .first = d->first,
                                .command = diagnosis_command(c, d, d->first), .lib = c->lib, .in_doubt = val_len(d->wrong) > 0,
                                .is_repair = form == DIAGNOSIS_FULL, .is_verbose = c->opt.verbose};
     if (form == DIAGNOSIS_WITH_REPAIR && has_waiting_fault(d))

@@ -191,7 +191,7 @@ m.parse_member = func {
     compare_data(member, rows, found, containers, is_stack)
     add_advice(member, project, is_stack, lib.first(rows, "known") or "")
     if not (member.has_data or is_stack) and rows.project then
-      table.insert(member.evidence, "for `project`, the machine has " .. text.names(lib.column(rows, "project"), 20))
+      table.insert(member.evidence, "the machine has " .. text.names(lib.column(rows, "project"), 20))
     end
     member.crashed, member.left_stopped = list_crashed(member, found, containers), lib.some(lib.column(rows, "stopped"))
     -- Only a backup renews what a machine of a stack remembers.

@@ -133,7 +133,7 @@ local function list_steps(needs, logins)
     "In the site file, replace the repository by your own: a URL of restic, or a folder on another disk.",
     "Choose a password, and write it between the quotes in restic.env. Add the keys of your storage there.",
     "If the repository is new, create it. Replace the word REPOSITORY:\n" .. init .. " <restic.env",
-    { text = "Make the first backups, and read their lines \"It lacks\". Then test them:",
+    { text = "Make the first backups, and test them. If a backup leaves something out, a line begins with \"It lacks\":",
       runbooks = list{ "app/backup", "app/test-restore" } },
     "Copy the site file and restic.env to another machine. Without them, the backups are lost together with this one." })
 end

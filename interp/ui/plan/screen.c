@@ -335,7 +335,7 @@ static void print_decision(struct arena *a, const struct plan *p, const struct s
     print_disks(a, d, site, s, out);
     if (!w->refusal && !w->command)
         note(out, s, LOOK_PLAIN, val_len(p->attests) || w->is_shipped
-                                     ? "Otherwise, answer the question below."
+                                     ? "Otherwise, give your decision below."
                                      : "Otherwise, quorate asks you before the step that needs your answer.");
     if (w->refusal || !w->command)
         return;

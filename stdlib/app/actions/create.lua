@@ -30,7 +30,8 @@ local function find_old_address(m, record, address)
       return m.job.others and path .. " on " .. own.job.node or path
     end)
   end)))
-  return found[1] and "The old address " .. address .. " is still in " .. text.names(found, 20) .. "."
+  return found[1] and "The old address " .. address .. " is still in " .. text.names(found, 20) ..
+    ". If the application uses it, change it, and deploy the application again."
 end
 
 local function list_old_addresses(m)

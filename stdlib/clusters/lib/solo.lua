@@ -20,6 +20,8 @@ function solo.choose(c)
   return head and not head.unreachable and members.facts(c.members[best]).head or best
 end
 
+local if_retired = "If this machine is retired, remove it from `members` or from their group."
+
 function solo.object_to_start(c, name)
   if memory.is_replaced(c.members[name]) then return "A restore on another machine has replaced " .. name .. "." end
   local rival = members.names(c, function(m, other)
@@ -27,7 +29,7 @@ function solo.object_to_start(c, name)
     return not is_own and (m.role == "leading" or not memory.is_replaced(m) and not members.is_empty(c, m))
   end)[1]
   if not rival or c.leader == name then return nil end
-  return rival .. " can have newer data, or can run it. If this machine is retired, remove it from `members`."
+  return rival .. " can have newer data, or can run it. " .. if_retired
 end
 
 local function describe(c, name)
@@ -52,7 +54,7 @@ local function advise_outage(c, name)
   if c.unknown[1] then return unread.advise_each(c, c.unknown) end
   if m.unreachable then
     return "Start the machine of " .. text.few_names(lost[1] and lost or { name }) .. ", or repair the network to it. " ..
-      "If it is lost, add an empty machine to `members`, and run quorate repair."
+      "If it is lost, add an empty machine under `nodes`, and to `members` or their group. Then run quorate repair."
   end
   if lost[1] then return "Start the machine of " .. text.few_names(lost) .. " if you can, because this loses nothing.", true end
   if members.is_empty(c, m) then return nil, true end
@@ -94,8 +96,7 @@ end
 function solo.list_unread(c, cluster, role)
   local names = filter(c.leader and c[role] or list{}, function(name) return role == "unknown" or c.members[name].unreachable end)
   return map(names, function(name)
-    return { severity = "warning", what = cluster .. ": " .. describe(c, name),
-             advice = "If this machine is retired, remove it from `members`." }
+    return { severity = "warning", what = cluster .. ": " .. describe(c, name), advice = if_retired }
   end)
 end
 
