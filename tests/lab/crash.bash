@@ -122,11 +122,11 @@ reached_or_ended() { quorate_ended "$1" || journal_has "$2"; }
 # ---- exactly three kills
 
 # planned_steps RUNBOOK OPTION...: prints the paths of the planned actions, commands and waits, up to the last action
-# or command.
+# or command. A `fail` step does not run in a good run, so a kill would wait for it in vain.
 planned_steps() {
 	quorate_as plan plan "$@" -o json
 	said plan | jq -Rr 'fromjson? | select(.type == "plan") | .lines | map(.uses //= (select(.will == "run").with // null)) |
-		map(select(.will == "wait" or (.will != "skip" and .will != "each" and .uses))) |
+		map(select(.will == "wait" or (.will != "skip" and .will != "each" and .uses and .uses != "host.fail"))) |
 		.[:1 + (map(.uses != null) | rindex(true) // -1)][].path'
 	[[ $(status_of plan) != 0 ]] || rm "$BATS_FILE_TMPDIR/plan.out"
 }
