@@ -2,13 +2,9 @@
 # $site has the site, and $worlds the world files by name. `quorate doc test` describes the keys of a case.
 # `plan` and `rehearse` take no mocks and no failures from a test file, so several cases can be equal. Only the first is printed.
 
-# A rehearsal runs no reading, so the world must have the results. The mocks of a test have only the output before `parse`.
-def readings: {
-    "app/backup": {app_room: {node1: {ok: true, value: {}}, node2: {ok: true, value: {}}}},
-    "app/list": {app_history: {ok: true, value: {list: [], now: 4000, orphans: [], history: []}}},
-    "etcd/replace": {peers: {etcd1: {ok: true}}},
-    "etcd/restore": {backup: {ok: true, value: {file: "/backups/etcd.db", hours: 5}}}
-}[$runbook];
+# As in a test, a reading with `for_each` gives each node the same answer.
+def readings: .nodes as $nodes | $readings[0]
+    | with_entries(if $runbook[0].state[.key].for_each then .value |= (. as $one | $nodes | map_values($one)) else . end);
 
 . as $file
 | ($site[0].clusters | keys[0]) as $cluster
@@ -21,7 +17,7 @@ def readings: {
         site: (reduce ($changes[] | select(.key[1] == "with")) as $c ($site[0]; setpath(["clusters"] + $c.key; $c.value))),
         # As in a test, a cluster without a state is healthy, and its first member leads.
         world: ($world | .world //= $cluster | .nodes //= {node1: {}, node2: {}, node3: {}}
-            | .nodes[].groups //= [$cluster] | .state += readings
+            | .nodes[].groups //= [$cluster] | .state = readings + .state
             | .state[$cluster] //= {members: (.nodes | map_values({role: "following", position: 1})
                 | .[keys[0]].role = "leading")}
             | reduce ($changes[] | select(.key[1] != "with")) as $c (.; setpath(["state"] + $c.key; $c.value))),
