@@ -40,13 +40,16 @@ static struct cost once(const struct subject *s) {
     struct prepared p;
     const char *attest[] = {s->attest};
     c.err = err_new(c.arena);
-    c.opt.world = s->world;
     c.opt.attest = (struct words){.items = attest, .n = s->attest != NULL};
     const double begin = cpu_ms();
     if (!app_language(&c))
         fail(&c);
     if (s->own)
         files_add_embedded(c.files, s->own);
+    c.opt.world = s->world; /* only now, because app_language would look for it without the files above */
+    const struct source *world = files_read(c.files, arena_printf(c.arena, "runbooks/%s", s->world), c.err);
+    if (!world || !world_parse(c.arena, world, &c.world, c.err))
+        fail(&c);
     struct prepare_spec spec = {.ld = &c.loader, .limits = {.events = s->events ? s->events : -1}};
     if (!app_world(&c, false) || !runbook_load(&c.loader, s->runbook, mark_none(), &spec.rb, c.err))
         fail(&c);
