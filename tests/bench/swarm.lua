@@ -68,6 +68,9 @@ end
 
 local faults = {}
 function faults.none() end
+function faults.standalone()
+  for _, e in pairs(s.engines) do e.standalone = { containers = { { name = "exporter", has_policy = true, networks = {} } } } end
+end
 function faults.uneven() each_service(1, function(service, k) service.spread = { [id(4 + k % workers)] = 4 } end) end
 function faults.worker_down() silence(size) end
 function faults.manager_down() silence(3) end

@@ -282,11 +282,12 @@ static void find_alike(struct search *s) {
 static void search_all(void *ud) {
     struct search *s = ud;
     find_alike(s);
-    const struct sample sample = sample_take(s->set->arena, s->spec, s->set->alike && !s->spec->rb->vars, s->err);
+    const struct sample sample = sample_take(s->set->arena, s->spec, s->set->alike != NULL, s->err);
     s->machine.inputs = sample.inputs;
+    s->machine.vars = sample.vars;
     if (s->set->alike) {
         alike_use(s->set->alike, sample.inputs);
-        alike_use(s->set->alike, bind_vars(s->spec->bind));
+        alike_use(s->set->alike, sample.vars);
     }
     s->start = cluster_intern(s->set, sample.state);
     s->start = cluster_attested(s->set, s->start, names_as_set(s->arena, val_get(s->spec->run, "attested")));

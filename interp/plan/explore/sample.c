@@ -28,21 +28,27 @@ static const struct val *ask_family(struct arena *a, const struct explore_spec *
     return ok && val_get(r, "state") ? r : NULL;
 }
 
-static const struct val *without(struct arena *a, const struct val *inputs, const struct val *left_out) {
-    struct val *r = val_map_new(a);
-    for (size_t i = 0; i < val_len(inputs); i++) {
-        const struct val *v = inputs->map.pairs[i].val;
-        struct val *list = val_is(v, VAL_LIST) ? val_list_new(a) : NULL;
-        for (size_t k = 0; list && k < val_len(v); k++)
-            if (!val_cstr(val_at(v, k)) || !val_get(left_out, val_cstr(val_at(v, k))))
-                val_list_add(a, list, val_at(v, k));
-        val_map_set(a, r, inputs->map.pairs[i].key, list ? list : v);
+/* Returns v itself if none of its lists has such a name. */
+static const struct val *without(struct arena *a, const struct val *v, const struct val *left_out) {
+    if (!val_is(v, VAL_LIST) && !val_is(v, VAL_MAP))
+        return v;
+    const bool is_list = val_is(v, VAL_LIST);
+    struct val *r = is_list ? val_list_new(a) : val_map_new(a);
+    bool is_same = true;
+    for (size_t i = 0; i < val_len(v); i++) {
+        const struct val *old = is_list ? val_at(v, i) : v->map.pairs[i].val, *item = without(a, old, left_out);
+        const bool is_dropped = is_list && val_cstr(old) && val_get(left_out, val_cstr(old));
+        is_same &= !is_dropped && item == old;
+        if (!is_list)
+            val_map_set(a, r, v->map.pairs[i].key, item);
+        else if (!is_dropped)
+            val_list_add(a, r, item);
     }
-    return r;
+    return is_same ? v : r;
 }
 
 struct sample sample_take(struct arena *a, const struct explore_spec *spec, bool may_reduce, struct err *err) {
-    struct sample s = {.inputs = bind_inputs(spec->bind)};
+    struct sample s = {.inputs = bind_inputs(spec->bind), .vars = bind_vars(spec->bind)};
     for (size_t i = 0; may_reduce && spec->plan && i < spec->rb->nparts; i++) {
         const char *part = spec->rb->parts[i].name;
         const struct val *r = ask_family(a, spec, part, err);
@@ -53,6 +59,7 @@ struct sample sample_take(struct arena *a, const struct explore_spec *spec, bool
         s.state = model_clone(sharing);
         model_free(sharing);
         s.inputs = without(a, s.inputs, val_get(r, "left_out"));
+        s.vars = without(a, s.vars, val_get(r, "left_out"));
     }
     if (!s.state)
         s.state = model_clone(spec->state);

@@ -5,7 +5,8 @@
  * inputs of the plan's steps to the ID of the first step with this text. `attested` is the set of the names that the operator has
  * attested. The func returns nil, or a map with these keys:
  *   - state: the smaller part
- *   - left_out: the names that the smaller part lacks, as a set. The exploration removes them from all inputs that are lists */
+ *   - left_out: the names that the smaller part lacks, as a set. The exploration removes them from all lists in the inputs
+ *     and `vars` of the runbook. The keys of maps stay */
 #ifndef PLAN_EXPLORE_SAMPLE_H
 #define PLAN_EXPLORE_SAMPLE_H
 
@@ -13,11 +14,11 @@
 
 struct sample {
     struct model *state; /* the caller frees it */
-    const struct val *inputs;
+    const struct val *inputs, *vars;
 };
 
-/* Returns a copy of the state and the inputs of spec. If `may_reduce` is set, leaves out what the families allow. err gets their
- * errors. */
+/* Returns a copy of the state, the inputs and the vars of spec. If `may_reduce` is set, leaves out what the families allow.
+ * err gets their errors. */
 struct sample sample_take(struct arena *a, const struct explore_spec *spec, bool may_reduce, struct err *err);
 
 #endif

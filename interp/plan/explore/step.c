@@ -178,7 +178,7 @@ bool machine_step(struct machine *m) {
 
 void machine_start(struct machine *m) {
     m->root = arena_new_of(m->scratch, struct item);
-    *m->root = (struct item){.path = "", .rb = m->spec->rb, .inputs = m->inputs, .runbook_vars = bind_vars(m->spec->bind)};
+    *m->root = (struct item){.path = "", .rb = m->spec->rb, .inputs = m->inputs, .runbook_vars = m->vars};
     item_enter(&(struct agenda){.arena = m->scratch}, m->root);
 }
 

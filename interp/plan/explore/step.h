@@ -31,7 +31,7 @@ struct refusal { /* a rule objects to a step in an undisturbed run */
 
 struct machine {
     const struct explore_spec *spec;
-    const struct val *inputs; /* the inputs of the runbook, without the names that the sample lacks (sample.h) */
+    const struct val *inputs, *vars; /* of the runbook, without the names that the sample lacks (sample.h) */
     struct arena *arena;     /* for the whole exploration */
     struct arena *scratch;   /* for one transition */
     struct cluster_set *set;
