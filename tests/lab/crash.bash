@@ -122,7 +122,7 @@ reached_or_ended() { quorate_ended "$1" || journal_has "$2"; }
 # ---- exactly three kills
 
 # planned_steps RUNBOOK OPTION...: prints the paths of the planned actions, commands and waits, up to the last action
-# or command. A `fail` step does not run in a good run, so a kill would wait for it in vain.
+# or command. It leaves out `fail` steps, because a successful run skips them.
 planned_steps() {
 	quorate_as plan plan "$@" -o json
 	said plan | jq -Rr 'fromjson? | select(.type == "plan") | .lines | map(.uses //= (select(.will == "run").with // null)) |
