@@ -213,6 +213,38 @@ test("of a job's two formats, the one with rows wins, and a compressed one is no
   end
 end)
 
+test("a format excuses a small dump only as far as compression can", function()
+  local function archive(path, bytes, days)
+    return file(path, { kind = "archive", database = "a", tables = true, bytes = bytes, days = days })
+  end
+  local function plain(path, bytes, days) return file(path, { tables = true, bytes = bytes, days = days }) end
+  for large, files in pairs { ["a.dump"] = { archive("a.dump", 1000, 0.4), plain("a.sql", 50, 0.39) },
+                              ["a.sql.gz"] = { plain("a.sql.gz", 1000, 0.4), plain("a.sql", 50, 0.39) },
+                              ["a.sql.bak"] = { plain("a.sql.bak", 1000, 0.4), plain("a.sql", 50, 0.39) },
+                              ["a.sql"] = { plain("a.sql", 10000, 0.4), archive("a.dump", 50, 0.39) } } do
+    local loads, plan = choose({ purpose = "test" }, table.unpack(files))
+    same("a=" .. large, loads)
+    has(plan.dumps.doubts[1], "quorate leaves out")
+  end
+end)
+
+test("a later dump of the schema is no fault in another output, and a doubt if it has had rows or is alone", function()
+  local function rows(path, days) return file(path, { tables = true, days = days }) end
+  local function schema(path, days) return file(path, { tables = "schema", days = days }) end
+  local function judge(...)
+    local loads, plan = choose({ purpose = "test", databases = { "a" } }, ...)
+    return loads .. " " .. table.concat(plan.dumps.doubts, " ")
+  end
+  same("a=a.dump ", judge(rows("a.dump", 0.4), schema("a.sql", 0.1)))
+  same("a=a_full_20270103.sql ",
+       judge(rows("a_full_20270103.sql", 2.4), rows("a_full_20261227.sql", 9.4), schema("a_20270105.sql", 0.4)))
+  has(judge(schema("a-20270105-1100.sql", 0.04), rows("a-20270105-1000.sql", 0.08), rows("a-latest.sql", 0.07)),
+      "leaves out a-20270105-1100.sql")
+  for _, old in ipairs { "old/a-20270101.sql", "a.dump" } do
+    has(judge(schema("a.sql", 0.4), rows(old, 4.4)), "The newer a.sql has only the schema")
+  end
+end)
+
 test("a restore asks about a dump of the schema if it has loaded it", function()
   local _, plan = choose({}, file("all.sql", { kind = "cluster", tables = true }), file("big.sql", { tables = "schema" }))
   plan.size, plan.age = "1 kB", "1 s"
@@ -231,6 +263,8 @@ test("the dump before a damaged one is neither its copy nor a schema, but can be
     file("a-20270104.sql", { days = 1.4, tables = "schema" }), file("daily/a-20270103.sql", { days = 2.4, tables = true })))
   same("backup=a-20270105-0100.sql", earlier(file "a-20270105-0200.sql", file "a-20270105-0100.sql"))
   same("backup=a.sql", earlier(file("a.dump", { kind = "archive", database = "a", bytes = 300 }), file("a.sql", { days = 0.5 })))
+  same("backup=other/a.sql", earlier(file("a.sql", { days = 0.39 }), file("users/a.sql", { bytes = 50 }),
+                                     file("other/a.sql", { days = 1.4 })))
 end)
 
 test("the output of a job beside its dump fails no test, and a restore only names it", function()
@@ -240,6 +274,11 @@ test("the output of a job beside its dump fails no test, and a restore only name
   end
   same(0, #plan "test".faults + #plan "test".doubts)
   has(plan "restore".doubts[1], "a.dump.out")
+  for _, path in ipairs { "a.dump.out", "mysql/a.sql.gz", "a-backup.bak" } do
+    local _, late = choose({ purpose = "test", databases = { "a" } }, file("a_20270105_0100.sql", { days = 0.45 }),
+                           file(path, { kind = "other", days = 0.1 }))
+    same(0, #late.dumps.faults)
+  end
 end)
 
 test("a dump of an earlier night does not excuse a file with an error text", function()

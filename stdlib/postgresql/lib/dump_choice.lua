@@ -7,6 +7,7 @@ local day, night = 86400, 6 * 3600
 lib.longest_pause = 7 * day -- of a series that still runs
 
 local is_dump = { archive = true, create = true, plain = true, cluster = true, roles = true }
+local compressed_endings = { "gz", "zst", "zstd", "xz", "bz2", "lz4", "tgz" }
 
 function lib.read_row(field)
   return { path = field[2], changed = tonumber(field[3]), zone = field[4], bytes = tonumber(field[5]), kind = field[6],
@@ -62,6 +63,14 @@ local function add_times(files, now)
 end
 
 local function is_of_earlier_night(file, other) return file.rank <= other.rank - night end
+local function is_same_job(file, other) return names.name_job(file.series) == names.name_job(other.series) end
+local function find_ending(file) return string.lower(string.match(file.series, "%.(%w+)$") or "") end
+
+-- shop.sql and its copy shop-20270101.sql are one output. shop.dump, shop_full.sql and mysql/shop.sql are others.
+local function name_output(file)
+  return find_ending(file) .. (string.find(string.lower(file.series), "%f[%a]full%f[%A]") and " full/" or "/") ..
+    names.name_job(file.series)
+end
 
 -- ---- what each file is a dump of
 
@@ -73,8 +82,13 @@ local function find_subject(file, known, only)
   return "database " .. file.database
 end
 
+-- Another output can be a log, or the dump of another system, which is written at any time of the day.
+local function is_excused_by(dump, file)
+  return dump ~= nil and dump.changed > file.changed - night - (name_output(dump) == name_output(file) and 0 or day)
+end
+
 -- A file that is no dump counts if its series has one. So does one with the name of a dump, such as shop.sql.gz, if it is
--- empty, or if the server has this database and no dump of this night has it.
+-- empty, or if the server has this database and no recent dump has it.
 local function add_subjects(files, known, only)
   local owners, newest = {}, {}
   for _, file in ipairs(sorted(filter(files, function(one) return is_dump[one.kind] end), "rank")) do
@@ -83,8 +97,7 @@ local function add_subjects(files, known, only)
   end
   for _, file in ipairs(filter(files, function(one) return not one.is_good end)) do
     local subject = names.is_named_like_dump(file.series) and find_subject(file, known, file.kind ~= "other" and only or nil)
-    local is_missed = subject and contains(known, file.database or "") and
-      (not newest[subject] or is_of_earlier_night(newest[subject], file))
+    local is_missed = subject and contains(known, file.database or "") and not is_excused_by(newest[subject], file)
     file.subject = owners[file.series] or (file.kind ~= "other" or is_missed) and subject or nil
   end
 end
@@ -127,42 +140,35 @@ end
 
 local function has_rows(file) return file.has_tables and not file.is_schema end
 
--- Another job, or a second series beside one with rows, can have only the schema on purpose. But a job that has had rows is
--- broken if a night gets none.
+-- A job can dump only the schema on purpose. But an output that has had rows is broken if it gets none.
 local function without_schema_jobs(good)
-  local newest = {}
-  for _, file in ipairs(filter(good, has_rows)) do
-    local job = names.name_job(file.series)
-    newest[job] = newest[job] or file
-  end
-  return filter(good, function(file)
-    if not (file.is_schema and next(newest)) then return true end
-    local whole = newest[names.name_job(file.series)]
-    return whole ~= nil and (whole.series == file.series or is_of_earlier_night(whole, file))
-  end)
+  local had_rows = {}
+  for _, file in ipairs(filter(good, has_rows)) do had_rows[name_output(file)] = true end
+  return filter(good, function(file) return not (file.is_schema and next(had_rows)) or had_rows[name_output(file)] end)
 end
 
-local function is_same_job(file, other) return names.name_job(file.series) == names.name_job(other.series) end
+local function is_compressed(file) return file.kind == "archive" or contains(compressed_endings, find_ending(file)) end
 
-local function find_ending(file) return string.match(file.series, "%.%w+$") end
+-- A small dump can have only one table. Within a job, compression can explain a further factor of ten, and an earlier night must
+-- not hide that the dump has shrunk.
+local function is_part_of(file, other)
+  local is_own = is_same_job(file, other)
+  if is_own and is_of_earlier_night(other, file) or other.is_schema and not file.is_schema then return false end
+  if is_own and file.is_schema and has_rows(other) then return true end
+  local factor = is_own and is_compressed(file) and not is_compressed(other) and 10 or 1
+  return is_tiny_beside({ bytes = file.bytes * factor }, other)
+end
 
--- A small dump can have only one table. But within a job, another format explains the size, and an earlier night must not hide
--- that the dump has shrunk.
 local function choose_good(heads)
   local rivals = filter(heads, function(file) return file.rank > heads[1].rank - day - night end)
-  return find(rivals, function(file)
-    return not any(rivals, function(other)
-      return is_tiny_beside(file, other) and
-        not (is_same_job(file, other) and (is_of_earlier_night(other, file) or find_ending(file) ~= find_ending(other)))
-    end)
-  end)
+  return find(rivals, function(file) return not any(rivals, function(other) return is_part_of(file, other) end) end)
 end
 
 -- Another series can have a copy of the same dump.
 local function find_earlier(file, good)
   local older = filter(good, function(other)
     local is_earlier = other.series == file.series and other.rank <= file.rank or is_of_earlier_night(other, file) or
-      other.rank < file.rank and other.bytes ~= file.bytes
+      other.rank < file.rank and other.bytes ~= file.bytes and not is_tiny_beside(other, file)
     return is_earlier and other ~= file and not other.is_schema
   end)
   local own = filter(older, function(other) return is_same_job(file, other) end)
@@ -184,7 +190,13 @@ local function add_alternatives(choice, good, heads)
   choice.rival = find(heads, function(other) return other.rank > file.rank or not is_same_job(file, other) end)
 end
 
--- → { file, earlier, bad, is_pinned }, and the alternatives
+-- A job can be broken if it writes only the schema, and no series with rows runs beside it.
+local function find_lone_schema(file, files)
+  local is_single = not any(files, function(other) return other ~= file and other.series == file.series end)
+  return is_single and find(files, function(other) return other.is_schema and other.rank > file.rank + day + night end) or nil
+end
+
+-- → { file, earlier, bad, schema, is_pinned }, and the alternatives
 local function choose_for_subject(files, is_pinned)
   local good = filter(files, "is_good")
   local pinned = find(good, is_pinned)
@@ -195,6 +207,7 @@ local function choose_for_subject(files, is_pinned)
   local choice = { file = file, is_pinned = pinned ~= nil, earlier = find_earlier(file, good) }
   if pinned then return choice end
   choice.bad = find(list_heads(files), function(head) return not head.is_good and head.rank > file.rank - night end)
+  choice.schema = find_lone_schema(file, files)
   add_alternatives(choice, good, heads)
   return choice
 end

@@ -35,6 +35,8 @@ local function doubt_choice(found, chosen, choice, purpose)
     name_other(found, choice, " can be older than ", found.now - choice.file.time > choices.longest_pause and choice.undated) or
     name_other(found, choice, " and another file have the " .. choice.file.subject .. ", or parts of it. quorate leaves out ",
                choice.rival) or
+    choice.schema and name_file(found, choice.file) .. " is of " .. choice.file.when .. ". The newer " .. choice.schema.path ..
+      " has only the schema, so check the job that takes it." or
     is_old and "The newest dump of the " .. choice.file.subject .. " is of " .. choice.file.when .. "." or nil
 end
 
