@@ -5,6 +5,7 @@
 . "$here/recoveries/swarm.sh"
 unset -f is_serving
 silent_node=2
+fixed_wait=30000 # swarm.force_new_cluster confirms the loss for this long, also after a shorter `grace`
 
 cause_loss() {
     "$lab" kill node2 node3
