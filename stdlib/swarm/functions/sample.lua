@@ -7,7 +7,7 @@
 local health, placement = library "swarm/health", library "swarm/placement"
 
 local few_services, few_workers = 8, 12 -- smaller swarms are explored as they are
-local planned_workers = 3 -- at each end of the list. A plan can choose six workers as new managers
+local planned_workers = 3 -- at each end of the list
 
 -- Adds a name to the list of its kind.
 local function add(kinds, kind, name)
@@ -148,15 +148,17 @@ local function reduce(s, kept, left_out)
 end
 
 return func {
-  summary = "sample(state, inputs, targets, attested) → {state, left_out}: the swarm with a few workers and services " ..
-    "of each kind, for the exploration; nil for a small swarm",
-  call = function(state, inputs, targets, attested)
+  summary = "sample(state, inputs, targets, attested, after) → {state, left_out}: the swarm with a few workers and " ..
+    "services of each kind, for the exploration; nil for a small swarm",
+  call = function(state, inputs, targets, attested, after)
     local s, kept, left_out = state.swarm, {}, {}
     local services = seen(s, "services") or {}
     if count(services) <= few_services and math.max(count(s.engines), count(s.nodes)) <= few_workers then return nil end
     for _, value in pairs(inputs) do
       if type(value) == "string" then kept[value] = true end
     end
+    -- The rules count managers, so no new manager can stand for another one.
+    for _, m in pairs(after and after.managers or {}) do kept[m.name or ""] = true end
     local kinds, busiest, loads = sort_services(s, targets)
     for _, names in pairs(kinds) do
       keep_ends(kept, names, count(services) <= few_services and #names or 1)
