@@ -221,6 +221,7 @@ test("a format excuses a small dump only as far as compression can", function()
   for large, files in pairs { ["a.dump"] = { archive("a.dump", 1000, 0.4), plain("a.sql", 50, 0.39) },
                               ["a.sql.gz"] = { plain("a.sql.gz", 1000, 0.4), plain("a.sql", 50, 0.39) },
                               ["a.sql.bak"] = { plain("a.sql.bak", 1000, 0.4), plain("a.sql", 50, 0.39) },
+                              ["a-latest.sql"] = { plain("a-latest.sql", 1000, 0.4), archive("a.tar", 50, 0.39) },
                               ["a.sql"] = { plain("a.sql", 10000, 0.4), archive("a.dump", 50, 0.39) } } do
     local loads, plan = choose({ purpose = "test" }, table.unpack(files))
     same("a=" .. large, loads)
@@ -228,7 +229,7 @@ test("a format excuses a small dump only as far as compression can", function()
   end
 end)
 
-test("a later dump of the schema is no fault in another output, and a doubt if it has had rows or is alone", function()
+test("a later dump of the schema is no fault if a dump of one of its days has rows, and is never silent otherwise", function()
   local function rows(path, days) return file(path, { tables = true, days = days }) end
   local function schema(path, days) return file(path, { tables = "schema", days = days }) end
   local function judge(...)
@@ -237,11 +238,14 @@ test("a later dump of the schema is no fault in another output, and a doubt if i
   end
   same("a=a.dump ", judge(rows("a.dump", 0.4), schema("a.sql", 0.1)))
   same("a=a_full_20270103.sql ",
-       judge(rows("a_full_20270103.sql", 2.4), rows("a_full_20261227.sql", 9.4), schema("a_20270105.sql", 0.4)))
+       judge(rows("a_full_20270103.sql", 2.4), schema("a_20270103.sql", 2.39), schema("a_20270105.sql", 0.4)))
+  same("a=a.dump ", judge(rows("a.dump", 0.4), schema("a.sql", 0.1), rows("a-20260101.sql", 369)))
+  same("a=a_full.sql ", judge(rows("a_full.sql", 3.4), schema("schema/a.sql", 0.4)))
   has(judge(schema("a-20270105-1100.sql", 0.04), rows("a-20270105-1000.sql", 0.08), rows("a-latest.sql", 0.07)),
       "leaves out a-20270105-1100.sql")
-  for _, old in ipairs { "old/a-20270101.sql", "a.dump" } do
-    has(judge(schema("a.sql", 0.4), rows(old, 4.4)), "The newer a.sql has only the schema")
+  has(judge(schema("a.sql", 0.4), rows("old/a-20270101.sql", 4.4)), "The newer a.sql has only the schema")
+  for _, old in ipairs { "a.sql.1", "a.sql.1.gz", "a.sql.bak", "a.dump" } do
+    has(judge(schema("a.sql", 0.4), rows(old, 1.4)), "a=a.sql ")
   end
 end)
 
@@ -282,7 +286,7 @@ test("the output of a job beside its dump fails no test, and a restore only name
 end)
 
 test("a dump of an earlier night does not excuse a file with an error text", function()
-  for old, days in pairs { ["a-20270101.sql"] = 4.4, ["a-20260105.sql"] = 365.4 } do
+  for old, days in pairs { ["a-20270101.sql"] = 4.4, ["a-20260105.sql"] = 365.4, ["a.sql.1.gz"] = 1.4, ["a.sql.bak"] = 1.4 } do
     local _, plan = choose({ purpose = "test", databases = { "a", "b" } }, file("a.sql", { kind = "other" }),
                            file(old, { days = days }), file "b.sql")
     has(plan.dumps.faults[1], "a.sql, is no dump")

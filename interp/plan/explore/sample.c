@@ -18,7 +18,8 @@ static const struct val *ask_family(struct arena *a, const struct explore_spec *
     val_map_set(a, given, "all", bind_inputs(spec->bind));
     val_map_set(a, given, "targets", targets);
     val_map_set(a, given, "attested", names_as_set(a, val_get(spec->run, "attested")));
-    val_map_set(a, given, "after", val_get(spec->plan->after, part) ? val_get(spec->plan->after, part) : val_null());
+    const struct val *after = val_get(spec->plan->after, part);
+    val_map_set(a, given, "after", after ? after : val_null());
     const struct scope scope = {.lib = spec->ld->lib, .state = spec->state, .inputs = given};
     const char *text = arena_printf(a, "%s.sample(state, inputs.all, inputs.targets, inputs.attested, inputs.after)", part);
     struct call_signal sig = {0};

@@ -7,7 +7,6 @@ local day, night = 86400, 6 * 3600
 lib.longest_pause = 7 * day -- of a series that still runs
 
 local is_dump = { archive = true, create = true, plain = true, cluster = true, roles = true }
-local compressed_endings = { "gz", "zst", "zstd", "xz", "bz2", "lz4", "tgz" }
 
 function lib.read_row(field)
   return { path = field[2], changed = tonumber(field[3]), zone = field[4], bytes = tonumber(field[5]), kind = field[6],
@@ -63,14 +62,9 @@ local function add_times(files, now)
 end
 
 local function is_of_earlier_night(file, other) return file.rank <= other.rank - night end
-local function is_same_job(file, other) return names.name_job(file.series) == names.name_job(other.series) end
-local function find_ending(file) return string.lower(string.match(file.series, "%.(%w+)$") or "") end
 
--- shop.sql and its copy shop-20270101.sql are one output. shop.dump, shop_full.sql and mysql/shop.sql are others.
-local function name_output(file)
-  return find_ending(file) .. (string.find(string.lower(file.series), "%f[%a]full%f[%A]") and " full/" or "/") ..
-    names.name_job(file.series)
-end
+-- A daily job can vary by some hours. Other files, such as its log, can follow at any time of its day.
+local function is_of_earlier_day(file, other) return file.rank <= other.rank - day + night end
 
 -- ---- what each file is a dump of
 
@@ -82,13 +76,8 @@ local function find_subject(file, known, only)
   return "database " .. file.database
 end
 
--- Another output can be a log, or the dump of another system, which is written at any time of the day.
-local function is_excused_by(dump, file)
-  return dump ~= nil and dump.changed > file.changed - night - (name_output(dump) == name_output(file) and 0 or day)
-end
-
 -- A file that is no dump counts if its series has one. So does one with the name of a dump, such as shop.sql.gz, if it is
--- empty, or if the server has this database and no recent dump has it.
+-- empty, or if the server has this database and no dump of this day has it.
 local function add_subjects(files, known, only)
   local owners, newest = {}, {}
   for _, file in ipairs(sorted(filter(files, function(one) return is_dump[one.kind] end), "rank")) do
@@ -97,7 +86,8 @@ local function add_subjects(files, known, only)
   end
   for _, file in ipairs(filter(files, function(one) return not one.is_good end)) do
     local subject = names.is_named_like_dump(file.series) and find_subject(file, known, file.kind ~= "other" and only or nil)
-    local is_missed = subject and contains(known, file.database or "") and not is_excused_by(newest[subject], file)
+    local is_missed = subject and contains(known, file.database or "") and
+      (not newest[subject] or is_of_earlier_day(newest[subject], file))
     file.subject = owners[file.series] or (file.kind ~= "other" or is_missed) and subject or nil
   end
 end
@@ -140,14 +130,28 @@ end
 
 local function has_rows(file) return file.has_tables and not file.is_schema end
 
--- A job can dump only the schema on purpose. But an output that has had rows is broken if it gets none.
+local function is_same_job(file, other) return names.name_job(file.series) == names.name_job(other.series) end
+
+-- A series can have only the schema on purpose, if a dump with rows has been taken on one of its days. Otherwise, its job is
+-- broken if it has had rows before. → the files without the other dumps of the schema, and the newest doubtful one among those
 local function without_schema_jobs(good)
-  local had_rows = {}
-  for _, file in ipairs(filter(good, has_rows)) do had_rows[name_output(file)] = true end
-  return filter(good, function(file) return not (file.is_schema and next(had_rows)) or had_rows[name_output(file)] end)
+  local whole, series, jobs, is_deliberate = find(good, has_rows), {}, {}, {}
+  if not whole then return good end
+  for _, file in ipairs(good) do
+    if has_rows(file) then series[file.series], jobs[names.name_job(file.series)] = true, true end
+    if file.is_schema and not is_of_earlier_day(whole, file) then is_deliberate[file.series] = true end
+  end
+  local function stays(file)
+    return not file.is_schema or series[file.series] or not is_deliberate[file.series] and jobs[names.name_job(file.series)]
+  end
+  return filter(good, stays), find(good, function(file)
+    return not (stays(file) or is_deliberate[file.series] or string.find(string.lower(file.series), "schema"))
+  end)
 end
 
-local function is_compressed(file) return file.kind == "archive" or contains(compressed_endings, find_ending(file)) end
+local function is_compressed(file)
+  return names.is_packed(file.path) or file.kind == "archive" and not string.find(file.path, "%.tar$")
+end
 
 -- A small dump can have only one table. Within a job, compression can explain a further factor of ten, and an earlier night must
 -- not hide that the dump has shrunk.
@@ -190,24 +194,19 @@ local function add_alternatives(choice, good, heads)
   choice.rival = find(heads, function(other) return other.rank > file.rank or not is_same_job(file, other) end)
 end
 
--- A job can be broken if it writes only the schema, and no series with rows runs beside it.
-local function find_lone_schema(file, files)
-  local is_single = not any(files, function(other) return other ~= file and other.series == file.series end)
-  return is_single and find(files, function(other) return other.is_schema and other.rank > file.rank + day + night end) or nil
-end
-
 -- → { file, earlier, bad, schema, is_pinned }, and the alternatives
 local function choose_for_subject(files, is_pinned)
   local good = filter(files, "is_good")
   local pinned = find(good, is_pinned)
-  good = without_schema_jobs(good)
+  local schema
+  good, schema = without_schema_jobs(good)
   local heads = list_heads(good)
   local file = pinned or choose_good(heads)
   if not file then return { bad = files[1] } end
   local choice = { file = file, is_pinned = pinned ~= nil, earlier = find_earlier(file, good) }
   if pinned then return choice end
   choice.bad = find(list_heads(files), function(head) return not head.is_good and head.rank > file.rank - night end)
-  choice.schema = find_lone_schema(file, files)
+  choice.schema = schema
   add_alternatives(choice, good, heads)
   return choice
 end

@@ -7,7 +7,8 @@ local days_and_months = "monday tuesday wednesday thursday friday saturday sunda
   "february march april may june july august september october november december"
 local is_calendar_word = to_map(split(days_and_months, " "), function(word) return word end, function() return true end)
 local dump_endings = { "sql", "psql", "pgsql", "dump", "pgdump", "dmp", "backup", "bak", "custom", "dir" }
-local other_endings = { "gz", "zst", "zstd", "xz", "bz2", "lz4", "tar", "tgz", "out", "tmp", "part" }
+local packed_endings = { "gz", "zst", "zstd", "xz", "bz2", "lz4", "tgz" }
+local other_endings = concat(packed_endings, { "tar", "out", "tmp", "part" })
 local fillers = { "backup", "backups", "dump", "dumps", "pgdump", "bak", "full", "latest", "last", "nightly", "daily", "week",
                   "weekly", "monthly" }
 -- These can also be a part of a database's name.
@@ -101,6 +102,10 @@ local function strip_endings(name)
 end
 
 function lib.is_named_like_dump(series) return (select(2, strip_endings(string.match(series, "[^/]*$")))) end
+
+function lib.is_packed(path)
+  return any(packed_endings, function(ending) return string.find(path, "%." .. ending .. "%f[%W][^/]*$") ~= nil end)
+end
 
 -- A name without a known ending can have another one, as in shop.pg or shop.sql.gz.in_progress.
 local function find_stem(name)
