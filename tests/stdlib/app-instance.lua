@@ -54,6 +54,16 @@ test("a silent machine is a fault only if the swarm has lost its task", function
   same("app/restore", fault.repair)
 end)
 
+test("without a manager, the refusal names a member that quorate cannot read", function()
+  local function refuse(members)
+    instance.combine(members)
+    return members.w.value.refusal
+  end
+  has(refuse { w = holder("w", "old") }, "Add a manager to `members`")
+  has(refuse { w = holder("w", "old"), m = { role = "unknown", why = "Docker does not answer" } },
+      "cannot read m (Docker does not answer)")
+end)
+
 test("a folder of a file server is not lost with its client, but a local folder of the same identity can be a clone", function()
   local function find_fault(remote)
     local other = machine("x", { mounted = { [key] = "old" }, remote = remote })

@@ -221,7 +221,11 @@ local function describe_head(s)
   head.doubt = doubts[1] and table.concat(unique(doubts), " ")
   if any(own, "refusal") then for _, facts in ipairs(own) do facts.doubt = nil end end -- no snapshot is saved
   if not head.swarm.is_manager then
-    head.refusal = "Only a manager can read the stack, but no member that answers is one. Add a manager to `members`."
+    local unread = keys(filter(s.members, function(_, name) return not s.answers[name] end))[1]
+    local why = unread and s.members[unread].why
+    head.refusal = "Only a manager can read the stack, but no member that answers is one. " ..
+      (unread and "quorate cannot read " .. unread .. (why and " (" .. why .. ")" or "") .. ". If it is no manager, add one" or
+       "Add a manager") .. " to `members`."
   end
   if s.names[2] or data_fault or head.runs then
     head.lacks_only_containers = not (head.stack or data_fault or any(own, "has_containers")) and
