@@ -11,7 +11,7 @@
 
 #include <stdio.h>
 
-#define QUORATE_VERSION "0.9.0"
+#define QUORATE_VERSION "0.10.0"
 #define QUORATE_PURPOSE "a runbook interpreter for the recovery and upkeep of clusters"
 
 struct words { /* the values of an option that users can give several times */

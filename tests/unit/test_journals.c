@@ -37,6 +37,8 @@ static const struct corpus {
      .facts = "expected/facts.jsonl", .min_runs = 27},
     {.folder = "tests/released/0.8.0", .exports = "tests/released/0.8.0/exports", .journals = {"journal.db", "killed.db"},
      .facts = "expected/facts.jsonl", .min_runs = 27},
+    {.folder = "tests/released/0.9.0", .exports = "tests/released/0.9.0/exports", .journals = {"journal.db", "killed.db"},
+     .facts = "expected/facts.jsonl", .min_runs = 27},
 };
 enum { max_file = 8 << 20, statuses = 132 /* 0: the run has no end, else 1 + exit status */ };
 

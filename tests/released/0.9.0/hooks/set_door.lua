@@ -1,0 +1,1 @@
+../../0.1.0/hooks/set_door.lua

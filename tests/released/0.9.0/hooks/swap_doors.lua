@@ -1,0 +1,1 @@
+../../0.1.0/hooks/swap_doors.lua

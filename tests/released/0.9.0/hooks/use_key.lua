@@ -1,0 +1,1 @@
+../../0.1.0/hooks/use_key.lua

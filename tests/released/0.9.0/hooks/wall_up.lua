@@ -1,0 +1,1 @@
+../../0.1.0/hooks/wall_up.lua

@@ -1,0 +1,1 @@
+../../0.1.0/hooks/way_out.lua

@@ -1,0 +1,1 @@
+../../../0.1.0/runbooks/shop/rest.yaml
