@@ -40,7 +40,12 @@ net_create() {
 	ip link set "$lab" up
 }
 
-net_destroy() { links_delete "$lab" "${lab}p" "${lab}n"{1..9}; }
+# The routes stay, so that a late client sends no packet along the default route. The route of the bridge has a lower metric.
+net_destroy() {
+	local second
+	for second in 97 98 99; do ip route replace unreachable "10.$second.$net.0/24" metric 4096; done
+	links_delete "$lab" "${lab}p" "${lab}n"{1..9}
+}
 
 # The kernel deletes a link together with its namespace, but only some time later
 # (cleanup_net in the kernel's net/core/net_namespace.c).

@@ -145,6 +145,8 @@ traces() {
 
 	beside "$lab" down
 	same "" traces "$other_net" "$other"
+	run ! ip route get "10.99.$other_net.1"
+	[[ $output = *'No route to host'* ]]
 	same "active true" raft_state node1
 }
 
