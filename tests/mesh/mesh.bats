@@ -83,7 +83,7 @@ follow() {
 	quorate_as healthy repair
 	exits healthy 0
 	explains healthy 'There is nothing to repair'
-	says_not healthy 'iptables|published port|routing mesh|MTU'
+	says_not healthy 'iptables|firewall|published port|routing mesh|MTU'
 }
 
 @test "repair recovers a lost quorum, the manager that has left joins again, and each port and VIP answers" {
@@ -102,8 +102,8 @@ follow() {
 @test "repair makes the ports of a node answer after a flush of its rules" {
 	iptables_on node2 -F
 	iptables_on node2 -t nat -F
-	# dockerd still accepts the connection, so the request ends with a timeout.
-	run -28 ask node2 8080
+	# dockerd still accepts the connection, so the request ends with a timeout. Since 29.8, docker-proxy carries it.
+	if ((${QUORATE_LAB_ENGINE:-0} < 29)); then run -28 ask node2 8080; else ask node2 8080; fi
 	ask node1 8080
 	quorate_as flushed repair
 	explains flushed "Docker's rules are missing in iptables on node2"
@@ -115,8 +115,8 @@ follow() {
 
 @test "diagnose names the only port that has lost its rule" {
 	local rule
-	read -ra rule < <(iptables_on node1 -t nat -S DOCKER-INGRESS | grep -e '--dport 8081')
-	iptables_on node1 -t nat -D "${rule[@]:1}"
+	read -ra rule < <(iptables_on node1 -S | grep -e '--dport 8081 -j ACCEPT')
+	iptables_on node1 -D "${rule[@]:1}"
 	run -28 ask node1 8081
 	ask node1 8080
 	quorate_as dead diagnose
@@ -124,6 +124,6 @@ follow() {
 	explains dead 'Published ports do not work on node1'
 	explains dead 'for 8081/tcp of web'
 	says_not dead '8080/tcp|5353/udp|8082/tcp'
-	iptables_on node1 -t nat -I "${rule[@]:1}"
+	iptables_on node1 -I "${rule[@]:1}"
 	ask node1 8081
 }

@@ -1,4 +1,4 @@
--- Tests the judgement of Docker's rules in iptables. tests/lab/swarm/traffic.bats has real engines.
+-- Tests the judgement of Docker's firewall rules. traffic.bats and nftables.bats in tests/lab/swarm have real engines.
 
 package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.path
 local H = require "harness"
@@ -40,20 +40,50 @@ local mesh = [[
 -A DOCKER-INGRESS -p tcp -m tcp --dport 8080 -j DNAT --to-destination 172.18.0.2:8080
 ]]
 
+-- From Docker Engine 29.10.2, without the rules of docker0: the ports are ordinary mappings. Then the same with nftables.
+local ports_29 = [[
+*filter
+:DOCKER-BRIDGE - [0:0]
+-A DOCKER -d 172.18.0.2/32 -i docker_gwbridge -o docker_gwbridge -p tcp -m tcp --dport 8080 -m conntrack ]] ..
+  [[! --ctorigdst 172.18.0.2 -j ACCEPT
+-A DOCKER -d 172.18.0.2/32 ! -i docker_gwbridge -o docker_gwbridge -p tcp -m tcp --dport 8080 -j ACCEPT
+-A DOCKER ! -i docker_gwbridge -o docker_gwbridge -j DROP
+-A DOCKER-BRIDGE -o docker_gwbridge -j DOCKER
+-A DOCKER-FORWARD -j DOCKER-BRIDGE
+*nat
+-A DOCKER -p tcp -m tcp --dport 8080 -j DNAT --to-destination 172.18.0.2:8080
+]]
+local nftables_29 = [[
+*bridges
+-A nat-POSTROUTING type nat hook postrouting priority srcnat; policy accept;
+-A nat-POSTROUTING iifname vmap @nat-postrouting-out-jumps
+-A nat-PREROUTING type nat hook prerouting priority dstnat; policy accept;
+-A nat-PREROUTING fib daddr type local counter jump nat-prerouting-and-output
+-A nat-prerouting-and-output tcp dport 8080 counter dnat to 172.18.0.2:8080 comment "DNAT"
+-A filter-forward-in__docker_gwbridge ct state established,related counter accept
+-A filter-forward-in__docker_gwbridge iifname "docker_gwbridge" ip daddr 172.18.0.2 tcp dport 8080 ct original ip daddr != ]] ..
+  [[172.18.0.2 counter accept
+-A filter-forward-in__docker_gwbridge iifname "docker_gwbridge" counter drop comment "ICC"
+-A filter-forward-in__docker_gwbridge ip daddr 172.18.0.2 tcp dport 8080 counter accept
+-A filter-forward-in__docker_gwbridge counter drop comment "UNPUBLISHED PORT DROP"
+-A nat-postrouting-out__docker_gwbridge oifname != "docker_gwbridge" ip saddr 172.18.0.0/16 counter masquerade
+]]
+
 local function output(rules, facts) return "variant\n" .. rules .. (facts or "") .. "end\n" end
 local function without(rules, words) return (rules:gsub("[^\n]*" .. words:gsub("%p", "%%%0") .. "[^\n]*\n", "")) end
 local function has(text, words) assert(text:find(words, 1, true), text) end
 
 local noon, long_ago = "2026-03-01T12:00:00Z", "2026-03-01T11:00:00Z"
 
--- Probes one node. `about` has the output of each look, and can have these keys: options (of the bridge), backend, port,
--- task_state, task_since, node_since, lacks_shell, update (its state), old_port (before the update).
+-- Probes one node. `about` has the output of each look, and can have these keys: options (of the bridge), backend, version,
+-- port, task_state, task_since, node_since, lacks_shell, update (its state), old_port (before the update).
 -- → the findings, and the text about unread rules
 local function judge(about)
   local ctx, looks = { nodes = { node1 = { shell = not about.lacks_shell and "ssh" } }, sleep = function() end }, 0
   local s = { quorum = { held = true }, nodes = { id1 = { name = "node1", state = "ready" } },
               services = { web = { overlay = true } },
               engines = { node1 = { answers = true, node_id = "id1", local_state = "active", swarm_dir = "present",
+                                    version = about.version or "28.5.2",
                                     machine = not about.lacks_shell and {} or nil } } }
   local bridge = { Options = about.options or {}, Containers = { ["ingress-sbox"] = { IPv4Address = "172.18.0.2/16" } } }
   bridge.Options["com.docker.network.bridge.name"] = "docker_gwbridge"
@@ -107,7 +137,9 @@ test("rules that the engine is just writing are not missing", function() is_fine
 test("a reading that proves nothing is named, and is not a fault", function()
   for why, about in pairs{ timeout = { false }, ["iptables=false"] = { "unknown the engine has iptables=false\n" },
                            incomplete = { "variant\n*filter\n" }, legacy = { output("", "doubt legacy tables\n") },
-                           nftables = { output(""), backend = "nftables+firewalld" }, ssh = { lacks_shell = true } } do
+                           ["backend 'bpf'"] = { output(""), backend = "bpf", version = "29.10.2" },
+                           ["newest version"] = { output(""), backend = "iptables", version = "29.11.0" },
+                           ssh = { lacks_shell = true } } do
     local found, unread = judge(about)
     same(0, #found)
     has(unread, why)
@@ -118,13 +150,42 @@ local port, all_rules = { Protocol = "tcp", PublishedPort = 8080, PublishMode = 
 
 test("a published port needs each of its rules, with the present address of the load balancer", function()
   is_fine{ output(all_rules, "ipvs yes\n"), port = port }
-  for _, rules in ipairs{ without(all_rules, "DNAT"), without(all_rules, "--dport 8080 -j ACCEPT"), without(all_rules, "--sport"),
+  for _, rules in ipairs{ without(all_rules, "DNAT"), without(all_rules, "--dport 8080 -j ACCEPT"),
                           without(all_rules, "LOCAL -j DOCKER-INGRESS"), without(all_rules, "FORWARD -j DOCKER-INGRESS"),
                           (all_rules:gsub("0%.2:", "0.3:")), (all_rules:gsub("8080", "18080")),
                           (all_rules:gsub("tcp", "udp")) } do
     local found = judge{ output(rules, "ipvs yes\n"), port = port }[1]
     same("Published ports do not work on node1", found.what)
     has(found.evidence[1], "8080/tcp of web")
+  end
+end)
+
+local function on_29(backend, rules, facts)
+  return { output(rules, facts), port = port, backend = backend, version = "29.10.2" }
+end
+
+test("on Docker Engine 29.10, a port needs its rules in either backend, unless docker-proxy gets its connections", function()
+  for backend, case in pairs{
+    iptables = { filter_28 .. nat .. ports_29, "ipvs yes\n", accepting = "--dport 8080 -j ACCEPT" },
+    ["nftables+firewalld"] = { nftables_29, "", accepting = "dport 8080 counter accept" },
+  } do
+    local rules, facts, proxy = case[1], case[2], "proxies 8080/tcp\n"
+    is_fine(on_29(backend, rules, facts))
+    is_fine(on_29(backend, without(rules, "DNAT"), facts .. proxy))
+    for _, about in ipairs{ on_29(backend, without(rules, "DNAT"), facts),
+                            on_29(backend, without(rules, case.accepting), facts .. proxy),
+                            on_29(backend, (rules:gsub("0%.2:", "0.3:")), facts .. proxy) } do
+      same("node1 lacks the rules for 8080/tcp of web", judge(about)[1].evidence[1])
+    end
+  end
+end)
+
+test("each lost table, jump and rule of nftables is a fault", function()
+  for rules, words in pairs{ ["*bridges\n"] = "the table docker-bridges", [without(nftables_29, "jump nat")] = "the jump",
+                             [without(nftables_29, "masquerade")] = "the NAT rule" } do
+    local found = judge(on_29("nftables", rules))[1]
+    same("Docker's rules are missing in nftables on node1", found.what)
+    has(found.evidence[1], "node1 lacks " .. words)
   end
 end)
 

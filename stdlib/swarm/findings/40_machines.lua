@@ -184,7 +184,7 @@ findings.old_error = finding {
 findings.next_start = finding {
   summary = "A running engine would fail at its next start",
   see = { "https://github.com/docker/docs/issues/16059", "https://github.com/moby/moby/pull/50467" },
-  causes = { "daemon.json has live-restore, or the firewall-backend nftables of Docker 29. A swarm allows neither.",
+  causes = { "daemon.json has live-restore, or the firewall-backend nftables without the feature swarm-nftables.",
              "daemon.json has a mistake, or repeats an option of the unit." },
   remedy = "Correct the settings. The engine needs no restart.",
   severity = "warning",

@@ -7,7 +7,7 @@ local findings = {}
 
 local function describe_ports(s, names, key)
   return map(take(names, 5), function(name)
-    return name .. " has no rules in DOCKER-INGRESS for " .. names_text(s.engines[name].firewall[key])
+    return name .. " lacks the rules for " .. names_text(s.engines[name].firewall[key])
   end)
 end
 
@@ -23,7 +23,8 @@ local function find_lost_rules(s)
   end
   for _, line in ipairs(describe_ports(s, with_dead_ports, "dead_ports")) do table.insert(found.evidence, line) end
   if #without_chains > 0 then
-    found.what = "Docker's rules are missing in iptables on " .. names_text(names)
+    local backend = s.engines[without_chains[1]].firewall.uses_nftables and "nftables" or "iptables"
+    found.what = "Docker's rules are missing in " .. backend .. " on " .. names_text(names)
     table.insert(found.evidence, "Tasks and published ports need these rules to reach other machines")
   end
   table.insert(found.evidence, "A reload of the firewall can remove them. A restart of the engine writes them again")
@@ -50,12 +51,12 @@ local function find_missing_ipvs(s)
 end
 
 findings.firewall_rules = finding {
-  summary = "Docker's rules are missing in iptables, or a published port lacks its rules",
+  summary = "Docker's rules are missing in iptables or nftables, or a published port lacks its rules",
   description = "quorate reads the rules with a root shell. dockerd itself listens on each published port, so a connection " ..
     "would succeed although the port does not work.",
   see = { "https://github.com/moby/moby/issues/12294" },
   causes = {
-    "A reload of the firewall, iptables-restore or iptables -F has removed the rules.",
+    "A reload of the firewall, iptables -F or nft flush ruleset has removed the rules.",
     "The kernel has no IPVS.",
   },
   remedy = "Run swarm/restart. Then make sure that a reload of the firewall keeps Docker's chains.",

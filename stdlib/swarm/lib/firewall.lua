@@ -1,11 +1,8 @@
--- Reads Docker's rules from iptables, and finds those that are missing. A reload of the firewall removes them, while all tasks
--- keep running. An engine writes them only at its start (https://github.com/moby/moby/issues/12294).
---
--- The names of the chains depend on the version: since 28.0.1, the rules of a bridge are in DOCKER-FORWARD and not in FORWARD.
--- So quorate follows the jumps from the built-in chains (seen on Docker Engine 20.10.24, 26.1.5 and 28.5.2).
+-- Reads Docker's rules from iptables or nftables, and finds those that are missing. A reload of the firewall removes them, while
+-- all tasks keep running. An engine writes them only at its start (https://github.com/moby/moby/issues/12294).
 
 local script, swarm_lib = library "swarm/read_firewall.sh", library "swarm"
-local last_probe = library "swarm/last_probe"
+local last_probe, rule_lists, versions = library "swarm/last_probe", library "swarm/rule_lists", library "swarm/versions"
 local lib = {}
 
 local second_look = 3 -- seconds. An engine writes its rules one by one, also after a reload of firewalld
@@ -14,7 +11,8 @@ local new_node_ms, new_task_ms = 120 * 1000, 45 * 1000
 
 local function texts(description) return { type = "list", of = { type = "string" }, description = description } end
 
-lib.schema = { type = "map", evidence = true, description = "Docker's rules in iptables; only read if there is a leader", keys = {
+lib.schema = { type = "map", evidence = true, description = "Docker's firewall rules; only read if there is a leader", keys = {
+  uses_nftables = { type = "boolean", description = "the engine has its rules in nftables, and not in iptables" },
   why = { type = "string", description = "why quorate could not check the rules" },
   missing = texts("the chains and rules that the engine writes at its start, and that are missing"),
   dead_ports = texts("the ports of the routing mesh that lack their rules, such as \"80/tcp of web\""),
@@ -26,7 +24,8 @@ lib.schema = { type = "map", evidence = true, description = "Docker's rules in i
 
 -- ---- the rules
 
--- → { variants, listens, has_ipvs, doubt }, or nil and the reason. A variant is { [table] = { [chain] = list of rules } }.
+-- → { variants, listens, has_ipvs, doubt }, or nil and the reason. A variant has the rules as in rule_lists.lua. `listens` has
+-- the program of each port.
 local function parse(output)
   local r, tables, chains = { variants = list{}, listens = {} }, nil, nil
   for line in string.gmatch(output, "[^\n]+") do
@@ -36,10 +35,10 @@ local function parse(output)
     if key == "unknown" then return nil, value end
     if key == "end" then return r end
     if key == "variant" then
-      tables = { filter = {}, nat = {} }
+      tables = { filter = {}, nat = {}, bridges = {} }
       table.insert(r.variants, tables)
-    elseif key == "listens" then
-      r.listens[value] = true
+    elseif key == "listens" or key == "proxies" then
+      r.listens[value] = key
     elseif key == "ipvs" then
       r.has_ipvs = true
     elseif key == "doubt" or key == "unforwarded" then
@@ -54,71 +53,35 @@ local function parse(output)
   return nil, "the list of the rules is incomplete"
 end
 
--- The rules of a chain, and of all chains to which it jumps.
-local function list_reachable(chains, first)
-  local r, names, is_listed = list{}, list{ first }, { [first] = true }
-  for _, name in ipairs(names) do
-    for _, rule in ipairs(chains[name] or {}) do
-      local target = string.match(rule, " %-[jg] (%S+)")
-      r[#r + 1] = rule
-      if target and chains[target] and not is_listed[target] then names[#names + 1], is_listed[target] = target, true end
-    end
-  end
-  return r
+local function name_port(port) return port.number .. "/" .. port.protocol end
+
+-- Rules from a saved file can lead to an old address of the load balancer. Since Docker Engine 29.8, docker-proxy carries the
+-- connections that no rule redirects (seen on 29.10.2).
+local function is_closed(backend, rules, facts, gateway, port)
+  local is_redirected, has_target, may_pass = backend.find_port(rules, gateway, port)
+  if not is_redirected then return facts.listens[name_port(port)] ~= "proxies" end
+  return not (has_target and may_pass)
 end
 
-local function has_rule(rules, ...)
-  local parts = { ... }
-  return any(rules, function(rule)
-    return all(parts, function(part) return string.find(rule, " " .. part .. " ", 1, true) ~= nil end)
-  end)
-end
-
--- `gateway`: see read_gateway.
-local function list_missing(tables, gateway)
-  local r = list{}
-  if not tables.filter.DOCKER then r[#r + 1] = "the chain DOCKER of the table filter" end
-  if not tables.nat.DOCKER then r[#r + 1] = "the chain DOCKER of the table nat" end
-  if not gateway.is_open then return r end
-  if tables.nat.DOCKER and not has_rule(list_reachable(tables.nat, "PREROUTING"), "-j DOCKER") then
-    r[#r + 1] = "the jump from PREROUTING to DOCKER"
-  end
-  if not has_rule(list_reachable(tables.filter, "FORWARD"), "-i " .. gateway.bridge, "-j ACCEPT") then
-    r[#r + 1] = "the rule that forwards packets from " .. gateway.bridge
-  end
-  local leaving, outward = list_reachable(tables.nat, "POSTROUTING"), "! -o " .. gateway.bridge
-  if gateway.has_nat and not has_rule(leaving, outward, "-j MASQUERADE") and not has_rule(leaving, outward, "-j SNAT") then
-    r[#r + 1] = "the NAT rule of " .. gateway.bridge
-  end
-  return r
-end
-
--- The ports without the rules of programIngress in https://github.com/moby/moby/blob/v28.5.2/libnetwork/service_linux.go (the
--- same in 20.10.24 and 29.7.2). Rules from a saved file can lead to an old address of the load balancer.
-local function list_closed(tables, gateway, ports)
-  local arriving, forwarded = list_reachable(tables.nat, "PREROUTING"), list_reachable(tables.filter, "FORWARD")
-  return filter(ports, function(port)
-    local protocol, number = "-p " .. port.protocol, "--dport " .. port.number
-    local target = "-j DNAT" .. (gateway.balancer and " --to-destination " .. gateway.balancer .. ":" .. port.number or "")
-    return not (has_rule(arriving, number, protocol, target) and has_rule(forwarded, number, protocol, "-j ACCEPT") and
-                has_rule(forwarded, "--sport " .. port.number, protocol, "-j ACCEPT"))
-  end)
-end
-
--- → the value of `firewall` (see lib.schema). `ports`: see list_ports. `is_new`: the node may not know all services yet.
-local function judge(facts, gateway, ports, is_new)
-  local variants = map(facts.variants, function(tables)
-    return { missing = list_missing(tables, gateway), closed = facts.has_ipvs and list_closed(tables, gateway, ports) or list{} }
+-- → the value of `firewall` (see lib.schema). `case`: { ports, is_new, backend, version }. See list_ports. `is_new`: the node may
+-- not know all services yet.
+local function judge(facts, gateway, case)
+  local backend, ports = rule_lists[case.backend], case.ports
+  local has_mesh = facts.has_ipvs or case.backend == "nftables" -- which balances without IPVS
+  local variants = map(facts.variants, function(rules)
+    return { missing = backend.list_missing(rules, gateway),
+             closed = filter(ports, function(port) return has_mesh and is_closed(backend, rules, facts, gateway, port) end) }
   end)
   local best = sorted(variants, function(variant) return #variant.missing * (#ports + 1) + #variant.closed end)[1]
-  if facts.doubt and #best.missing + #best.closed > 0 then return { why = facts.doubt } end
-  local r = { missing = best.missing[1] and best.missing, lacks_ipvs = not facts.has_ipvs and any(ports, "is_old") or nil }
+  local r = { missing = best.missing[1] and best.missing, lacks_ipvs = not has_mesh and any(ports, "is_old") or nil }
+  local doubt = facts.doubt or versions.is_newer(case.version) and "they differ from those of Docker Engine " ..
+    versions.newest_checked .. ", the newest version that quorate knows"
+  if doubt and (r.missing or r.lacks_ipvs or best.closed[1]) then return { why = doubt } end
   for _, port in ipairs(best.closed) do
-    -- An engine begins to listen on a port after it has written its rules. So it has lost them.
-    local name = port.number .. "/" .. port.protocol
-    local key = (facts.listens[name] or port.is_old and not is_new) and "dead_ports" or "late_ports"
+    -- An engine begins to listen on a port together with its rules. So it has lost them.
+    local key = (facts.listens[name_port(port)] or port.is_old and not case.is_new) and "dead_ports" or "late_ports"
     r[key] = r[key] or list{}
-    table.insert(r[key], name .. " of " .. port.service)
+    table.insert(r[key], name_port(port) .. " of " .. port.service)
   end
   return r
 end
@@ -138,28 +101,38 @@ local function read_gateway(ctx, name)
            balancer = string.match(((got.body.Containers or {})["ingress-sbox"] or {}).IPv4Address or "", "^[%d.]+") }
 end
 
-local function look(ctx, name, ports, is_new)
+local function look(ctx, name, case)
   local gateway, why = read_gateway(ctx, name)
   if not gateway then return { why = why } end
-  local got = ctx.exec{ argv = list{ "sh", "-c", script, "quorate", gateway.bridge }, on = name, timeout = 20, reads = true }
+  local argv = list{ "sh", "-c", script, "quorate", gateway.bridge, case.backend }
+  local got = ctx.exec{ argv = argv, on = name, timeout = 20, reads = true }
   if not got.ok then return { why = tostring(got.message) } end
   local facts, reason = parse(got.stdout)
-  local found = facts and judge(facts, gateway, ports, is_new) or { why = reason }
+  local found = facts and judge(facts, gateway, case) or { why = reason }
   found.forwarding_off = facts and facts.unforwarded and
-    { file = facts.unforwarded ~= "" and facts.unforwarded or nil, has_mesh = #ports > 0 }
+    { file = facts.unforwarded ~= "" and facts.unforwarded or nil, has_mesh = #case.ports > 0 }
+  found.uses_nftables = case.backend == "nftables" or nil
   return found
 end
 
 -- The field FirewallBackend needs API version 1.49. Older engines have only iptables.
-local function read_engine(ctx, name, ports, is_new)
-  local found = look(ctx, name, ports, is_new)
-  local was_broken = lib.is_broken(last_probe.engine(name) or {})
-  if was_broken or not found.missing and not found.dead_ports then return found end
+local function read_backend(ctx, name, version)
+  if not versions.is_at_least(version, "29.0") then return "iptables" end
   local info = ctx.docker(name):get("/info", { timeout = 25, newest_api = true })
-  if not info.ok then return { why = swarm_lib.request_text("GET /info", info) } end
-  if string.find((info.body.FirewallBackend or {}).Driver or "", "^nftables") then return { why = "the engine uses nftables" } end
+  if not info.ok then return nil, swarm_lib.request_text("GET /info", info) end
+  local driver = (info.body.FirewallBackend or {}).Driver or ""
+  local backend = string.match(driver, "^%l*") -- it can end with +firewalld
+  return rule_lists[backend] and backend, "quorate does not know the firewall backend '" .. driver .. "'"
+end
+
+local function read_engine(ctx, name, case)
+  local why
+  case.backend, why = read_backend(ctx, name, case.version)
+  if not case.backend then return { why = why } end
+  local found = look(ctx, name, case)
+  if lib.is_broken(last_probe.engine(name) or {}) or not found.missing and not found.dead_ports then return found end
   ctx.sleep(second_look)
-  return look(ctx, name, ports, is_new)
+  return look(ctx, name, case)
 end
 
 -- Each task brings its own ports. So a port that an unfinished update adds can lack a task, and then has no rules.
@@ -207,7 +180,8 @@ function lib.read_all(ctx, engines, r, raw, now)
         return
       end
       local is_new = now - (swarm.parse_time(record.UpdatedAt) or now) < new_node_ms or r.gossip_gap ~= nil
-      e.firewall = read_engine(ctx, name, r.nodes[record.ID].state == "ready" and ports or list{}, is_new)
+      e.firewall = read_engine(ctx, name, { ports = r.nodes[record.ID].state == "ready" and ports or list{}, is_new = is_new,
+                                            version = e.version })
     end
   end))
 end
@@ -220,7 +194,7 @@ function lib.list_engines(s, key) return keys(filter(s.engines, function(e) retu
 -- A text about the rules that quorate could not read, or nil.
 function lib.describe_unread(s)
   local names = lib.list_engines(s, "why")
-  return names[1] and "Docker's rules in iptables on " .. library "common/text".few_names(names) .. " (" .. names[1] .. ": " ..
+  return names[1] and "Docker's firewall rules on " .. library "common/text".few_names(names) .. " (" .. names[1] .. ": " ..
     s.engines[names[1]].firewall.why .. ")"
 end
 

@@ -1,10 +1,10 @@
 # shellcheck shell=sh
-# Arguments: BRIDGE
-# Prints the rules of iptables that can concern the engine and its bridge, after a line `variant` for each variant of iptables.
+# Arguments: BRIDGE BACKEND
+# Prints the rules that can concern the engine and its bridge, after a line `variant` for each variant of the backend.
 # Other facts are lines KEY VALUE. A line `unknown REASON` ends the output. Only a complete output has the line `end`.
 export LC_ALL=C
 PATH=$PATH:/usr/sbin:/sbin
-bridge=$1
+bridge=$1 backend=$2
 
 give_up() {
 	echo "unknown $1"
@@ -42,15 +42,30 @@ print_rules() {
 list_tables() { echo '*filter' && iptables -w 5 -S && echo '*nat' && iptables -w 5 -t nat -S; }
 
 # The engine can use another variant than the shell, for example in a snap.
-print_rules iptables-save || print_rules list_tables || give_up 'iptables is missing, or cannot list the rules'
-case $(iptables --version 2>/dev/null) in
-*nf_tables*)
-	if grep -qs . /proc/net/ip_tables_names; then
-		print_rules iptables-legacy-save || echo 'doubt iptables-legacy has tables that quorate cannot list'
+print_iptables() {
+	print_rules iptables-save || print_rules list_tables || give_up 'iptables is missing, or cannot list the rules'
+	case $(iptables --version 2>/dev/null) in
+	*nf_tables*)
+		if grep -qs . /proc/net/ip_tables_names; then
+			print_rules iptables-legacy-save || echo 'doubt iptables-legacy has tables that quorate cannot list'
+		fi
+		;;
+	*) print_rules iptables-nft-save ;;
+	esac
+}
+
+# The rules get the layout of iptables-save.
+print_nftables() {
+	tables=$(nft list tables ip 2>/dev/null) || give_up 'nft is missing, or cannot list the rules'
+	rules=''
+	if printf '%s\n' "$tables" | grep -qx 'table ip docker-bridges'; then
+		rules=$(nft --stateless list table ip docker-bridges) || give_up 'nft cannot list the rules'
 	fi
-	;;
-*) print_rules iptables-nft-save ;;
-esac
+	printf 'variant\n*bridges\n'
+	printf '%s\n' "$rules" | awk '$1 == "}" { chain = "" } chain { $1 = $1; print "-A", chain, $0 } $1 == "chain" { chain = $2 }'
+}
+
+"print_$backend"
 
 # A site can also switch the forwarding on for single interfaces.
 if ! grep -qsx 1 /proc/sys/net/ipv4/ip_forward "/proc/sys/net/ipv4/conf/$bridge/forwarding" &&
@@ -60,5 +75,6 @@ if ! grep -qsx 1 /proc/sys/net/ipv4/ip_forward "/proc/sys/net/ipv4/conf/$bridge/
 		/etc/sysctl.conf /etc/sysctl.d/*.conf /etc/ufw/sysctl.conf | head -n 1)"
 fi
 if [ -e /proc/net/ip_vs ]; then echo 'ipvs yes'; fi
-ss -lntup 2>/dev/null | awk '/"dockerd"/ { sub(/.*:/, "", $5); print "listens " $5 "/" $1 }'
+ss -lntup 2>/dev/null | awk '{ sub(/.*:/, "", $5) }
+	/"dockerd"/ { print "listens " $5 "/" $1 } /"docker-proxy"/ { print "proxies " $5 "/" $1 }'
 echo end

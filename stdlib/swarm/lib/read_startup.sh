@@ -109,6 +109,7 @@ if [ -n "$(property ExecStart)" ]; then : "${root:=/var/lib/docker}"; fi
 case $root in /*) echo "root $root" ;; *) exit 0 ;; esac
 cd "$root/swarm" 2>/dev/null && [ -e docker-state.json ] || exit 0
 
+dockerd --version 2>/dev/null | sed -n 's/^Docker \(version [^,]*\).*/\1/p'
 echo "certificate $(tr -d '\n' <certificates/swarm-node.crt)"
 for file in raft/wal*/*.wal; do :; done
 if [ -s "$file" ]; then echo 'raft_log yes'; fi

@@ -54,13 +54,13 @@ local function read_role(facts)
 end
 
 local function find_damaged(facts, e)
-  local r, peers = list{}, facts.peers
-  if peers and peers ~= "null" and (not string.find(peers, "^%s*%b[]%s*$") or string.find(peers, "?", 1, true)) then
+  local r, peers, is_known = list{}, facts.peers, not library "swarm/versions".is_newer(facts.version)
+  if is_known and peers and peers ~= "null" and (not string.find(peers, "^%s*%b[]%s*$") or string.find(peers, "?", 1, true)) then
     r[1] = lib.peers_file
   end
   local is_rejected = facts.tasks_panic or e.local_state == "locked" and facts.earlier_tasks_panic or
     contains({ "invalid database", "checksum error" }, e.error or "")
-  if facts.tasks_magic and (facts.tasks_magic ~= bolt_magic or is_rejected) then r[#r + 1] = lib.tasks_file end
+  if facts.tasks_magic and (is_known and facts.tasks_magic ~= bolt_magic or is_rejected) then r[#r + 1] = lib.tasks_file end
   return r
 end
 

@@ -58,7 +58,7 @@ approve() { quorate_as approved repair --approve "$(said "$1" | grep -om 1 'swar
 	rest_depends
 	until_ 60 same 4 count_tasks web front
 	is_healthy
-	says_not healthy 'iptables|MTU'
+	says_not healthy 'iptables|firewall|MTU'
 }
 
 @test "a node that forwards no packets is a fault until the printed command has run" {
