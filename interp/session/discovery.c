@@ -25,8 +25,7 @@ const char *discovery_system(struct app *c) {
     return "";
 }
 
-static const struct val *call(struct app *c, const char *function, const struct val *const *args, size_t n) {
-    const char *name = arena_printf(c->arena, "%s.%s", discovery_system(c), function);
+const struct val *discovery_call(struct app *c, const char *name, const struct val *const *args, size_t n) {
     const struct def *d = library_get(c->lib, name, DEF_FUNC, mark_none(), c->err);
     struct model *none = model_new(c->sandbox);
     struct call_signal sig = {0};
@@ -34,6 +33,10 @@ static const struct val *call(struct app *c, const char *function, const struct 
     const bool ok = d && model_call(none, d, FN_CALL, args, n, c->arena, &result, NULL, &sig, c->err) == CALL_OK;
     model_free(none);
     return ok ? result : NULL;
+}
+
+static const struct val *call(struct app *c, const char *function, const struct val *const *args, size_t n) {
+    return discovery_call(c, arena_printf(c->arena, "%s.%s", discovery_system(c), function), args, n);
 }
 
 static void on_end(void *ud, const struct shell_result *r) {
@@ -105,6 +108,6 @@ const struct val *discovery_run_in_site(struct app *c, const struct val *nodes) 
     return discovery_run(c, places, val_len(nodes));
 }
 
-const struct val *discovery_describe_setup(struct app *c, const struct val *needs, const struct val *logins) {
-    return call(c, "describe_setup", (const struct val *[]){needs, logins}, 2);
+const struct val *discovery_describe_setup(struct app *c, const struct val *needs, const struct val *logins, bool has_engines) {
+    return call(c, "describe_setup", (const struct val *[]){needs, logins, val_bool(c->arena, has_engines)}, 3);
 }

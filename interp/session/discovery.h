@@ -5,7 +5,7 @@
  *   system. It returns {clusters, gaps, notes, needs, shared}. A new cluster is {name, member, with}, and has `members` and
  *   `needs` if it spans several engines. A gap is a sentence about data that no cluster can cover. `shared` names the
  *   settings that a new cluster takes from an existing one.
- * - describe_setup(needs, logins) is for a new site. logins: node → its ssh command, or "" for this machine. */
+ * - describe_setup(needs, logins, has_engines) is for a new site. logins: node → its ssh command, or "" for this machine. */
 #ifndef SESSION_DISCOVERY_H
 #define SESSION_DISCOVERY_H
 
@@ -27,6 +27,8 @@ const struct val *discovery_run(struct app *c, const struct discovery_place *pla
 /* Like discovery_run, as root on these nodes of the site. */
 const struct val *discovery_run_in_site(struct app *c, const struct val *nodes);
 /* Returns the result of describe_setup, or NULL after an error. */
-const struct val *discovery_describe_setup(struct app *c, const struct val *needs, const struct val *logins);
+const struct val *discovery_describe_setup(struct app *c, const struct val *needs, const struct val *logins, bool has_engines);
+/* Calls any function of the library without a state. Returns NULL after an error. */
+const struct val *discovery_call(struct app *c, const char *name, const struct val *const *args, size_t n);
 
 #endif

@@ -72,7 +72,8 @@ local function add_project(result, name, hosts, machines)
   local members = map(hosts, "node")
   if hosts[1].projects[name].is_stack then members = unique(concat(manager.node, members)) end
   table.insert(result.clusters, { name = name, member = members[1], members = members[2] and members,
-                                  needs = members[2] and list{ "swarm" }, with = { project = name } })
+                                  needs = hosts[1].projects[name].is_stack and list{ "swarm" } or nil,
+                                  with = { project = name } })
 end
 
 local function add_machine(result, own, machines, clusters)
@@ -117,6 +118,8 @@ m.propose_clusters = func {
   end,
 }
 
+local function for_all(runbook, time) return { runbook = runbook, options = "--all-clusters", time = time } end
+
 local function list_steps(needs, logins)
   local steps, first = list{}, keys(logins)[1]
   for node in pairs(logins) do
@@ -134,20 +137,24 @@ local function list_steps(needs, logins)
     "Choose a password, and write it between the quotes in restic.env. Add the keys of your storage there.",
     "If the repository is new, create it. Replace the word REPOSITORY:\n" .. init .. " <restic.env",
     { text = "Make the first backups, and test them. If a backup leaves something out, a line begins with \"It lacks\":",
-      runbooks = list{ "app/backup", "app/test-restore" } },
+      runs = list{ for_all("app/backup"), for_all("app/test-restore") } },
     "Copy the site file and restic.env to another machine. Without them, the backups are lost together with this one." })
 end
 
+-- A site with a swarm has its own comment about lost machines.
+local replacing = "To replace a lost machine, copy its entry under `nodes`, and give the copy the name, login and address\n" ..
+  "of the new one. Keep the lost one, and run quorate repair.\n"
+
 m.describe_setup = func {
-  summary = "describe_setup(needs, logins) → { settings, with, group, comment, private_files, steps, jobs } for a new site",
-  call = function(needs, logins)
+  summary = "describe_setup(needs, logins, is_swarm) → the setup of a new site, and its { settings, with, group, comment }",
+  call = function(needs, logins, is_swarm)
     return { settings = { repository = "sftp:backup.example.org:/srv/restic" }, group = "apps",
              with = { repository = "${{ site.settings.repository }}", credentials = { from = "file:restic.env" } },
-             comment = "After the loss of a machine, add a new one under `nodes`, with the same `groups`, or to `members`. " ..
-               "Keep\nthe lost one, and run quorate repair.\nTo test the data of a backup, add `restore_check` under `with`. See quorate doc app.",
+             comment = (is_swarm and "" or replacing) ..
+               "To test the data of a backup, add `restore_check` under `with`. See quorate doc app.",
              private_files = { ["restic.env"] = "RESTIC_PASSWORD=''\n" }, steps = list_steps(needs, logins),
-             jobs = list{ { time = "0 2 * * *", runbook = "app/backup" }, { time = "0 4 * * *", runbook = "app/test-restore" },
-                          { time = "0 6 * * 0", runbook = "app/prune" } } }
+             jobs = list{ for_all("app/backup", "0 2 * * *"), for_all("app/test-restore", "0 4 * * *"),
+                          for_all("app/prune", "0 6 * * 0") } }
   end,
 }
 

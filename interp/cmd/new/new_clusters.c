@@ -1,6 +1,5 @@
 #include "cmd/new/new_clusters.h"
 
-#include "cmd/new/repository.h"
 #include "runbook/load.h"
 #include "runbook/site/health.h"
 #include "runbook/site/system.h"
@@ -8,14 +7,11 @@
 #include "ui/plan/screen.h"
 #include "ui/terminal/out.h"
 #include "ui/terminal/para.h"
-#include "value/file.h"
 #include "value/yaml_edit.h"
 #include "value/yaml_print.h"
 
 #include <ctype.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 /* ---- names ---- */
 
@@ -109,7 +105,8 @@ struct new_clusters new_clusters_find(struct search *s) {
             val_map_set_text(a, logins, m->name, describe_login(a, m));
         }
     }
-    result.setup = val_len(logins) ? discovery_describe_setup(c, val_get(result.found, "needs"), logins) : NULL;
+    const bool is_swarm = !search_is_outside_swarm(s);
+    result.setup = val_len(logins) ? discovery_describe_setup(c, val_get(result.found, "needs"), logins, is_swarm) : NULL;
     for (size_t i = 0; result.setup && i < val_len(clusters); i++) {
         struct machine *m = machine_named(&s->all, val_get_str(val_at(clusters, i), "member", ""));
         const char *group = val_get_str(result.setup, "group", "");
@@ -158,68 +155,6 @@ void new_clusters_describe(struct app *c, const struct new_clusters *n, struct b
     for (size_t i = 0; i < val_len(unread); i++)
         para_line(out, c->style, 0, 2, LOOK_PLAIN, arena_printf(c->arena, "quorate cannot look for applications on %s: %s",
                                                                 unread->map.pairs[i].key, val_cstr(unread->map.pairs[i].val)));
-}
-
-static void hide_from_git(struct app *c, const char *folder, const char *name) {
-    const char *path = path_join(c->arena, folder, ".gitignore"), *text = "";
-    const struct source *src;
-    if (!access(path, F_OK)) {
-        if (!file_read(c->arena, path, NULL, 1 << 20, &src, c->err))
-            return;
-        text = arena_printf(c->arena, "%s%s", src->text, src->len && src->text[src->len - 1] != '\n' ? "\n" : "");
-    }
-    if (strstr(arena_printf(c->arena, "\n%s", text), arena_printf(c->arena, "\n%s\n", name)))
-        return;
-    text = arena_printf(c->arena, "%s%s\n", text, name);
-    (void)file_write(path, 0644, text, strlen(text), c->err);
-}
-
-/* Each further line of a step is a command, which must stay on its line. */
-static void add_step(struct app *c, size_t number, const char *text, struct buf *out) {
-    const size_t len = strcspn(text, "\n");
-    para_line(out, c->style, 0, 3, LOOK_PLAIN, arena_printf(c->arena, "%zu. %.*s", number, (int)len, text));
-    for (text += len; *text; text += 1 + strcspn(text + 1, "\n"))
-        buf_printf(out, "     %.*s\n", (int)strcspn(text + 1, "\n"), text + 1);
-}
-
-/* step: a text, or {text, runbooks} for a run of each of them. The commands are for the folder of the new site. */
-static const char *describe_step(struct arena *a, const struct val *step) {
-    const struct val *runbooks = val_get(step, "runbooks");
-    const char *text = val_get_str(step, "text", val_cstr(step));
-    for (size_t i = 0; i < val_len(runbooks); i++)
-        text = arena_printf(a, "%s\nquorate run %s --all-clusters", text, val_cstr(val_at(runbooks, i)));
-    return text;
-}
-
-void new_clusters_finish(struct app *c, const struct new_clusters *n, const char *site_file) {
-    struct arena *a = c->arena;
-    const struct val *files = val_get(n->setup, "private_files"), *steps = val_get(n->setup, "steps");
-    const struct val *jobs = val_get(n->setup, "jobs");
-    const char *folder = path_dir(a, site_file);
-    struct buf b = BUF_INIT;
-    for (const struct val_pair *p = files->map.pairs; p < files->map.pairs + val_len(files); p++) {
-        const char *path = path_join(a, folder, p->key);
-        struct stat st;
-        if (!lstat(path, &st))
-            buf_printf(&b, "quorate has kept your %s.\n", p->key);
-        else
-            (void)file_write_there(path, 0600, p->val->string.s, p->val->string.len, c->err);
-        hide_from_git(c, folder, p->key);
-    }
-    buf_printf(&b, "\nThe next steps:\n  cd %s%s\n", *folder == '-' ? "./" : "", arena_shell_word(a, folder));
-    if (strcmp(path_yaml(a, path_join(a, folder, "site")), path_join(a, folder, new_site_base_name(site_file))) != 0)
-        buf_printf(&b, "  export QUORATE_SITE=%s\n", arena_shell_word(a, new_site_base_name(site_file)));
-    for (size_t i = 0; i < val_len(steps); i++)
-        add_step(c, i + 1, describe_step(a, val_at(steps, i)), &b);
-    const char *cron = "Add these lines with crontab -e. They are silent if all is well:";
-    for (size_t i = 0; i < val_len(jobs); i++) {
-        const char *words = arena_printf(a, "run %s --all-clusters --yes", val_get_str(val_at(jobs, i), "runbook", ""));
-        const char *time = val_get_str(val_at(jobs, i), "time", "");
-        cron = arena_printf(a, "%s\n%s", cron, repository_cron_line(c, site_file, time, words));
-    }
-    add_step(c, val_len(steps) + 1, cron, &b);
-    out_buf(stdout, &b);
-    buf_done(&b);
 }
 
 /* ---- --update ---- */

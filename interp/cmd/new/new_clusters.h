@@ -16,8 +16,6 @@ struct new_clusters new_clusters_find(struct search *s);
 void new_clusters_print(struct app *c, const struct new_clusters *n, struct buf *out);
 /* Appends the new clusters, and what was left out. */
 void new_clusters_describe(struct app *c, const struct new_clusters *n, struct buf *out);
-/* Creates the missing files for secrets beside the site file, hides them from git, and prints the next steps. */
-void new_clusters_finish(struct app *c, const struct new_clusters *n, const char *site_file);
 
 /* For --update. The site must have a cluster of the system, whose shared settings the new ones get. */
 struct new_clusters new_clusters_find_more(struct app *c);

@@ -1,9 +1,12 @@
 #include "cmd/new/new_clusters.h"
 
+#include "cmd/new/next_steps.h"
 #include "cmd/new/repository.h"
+#include "session/discovery.h"
 #include "session/embedded.h"
 #include "ui/terminal/out.h"
 #include "value/file.h"
+#include "value/yaml_edit.h"
 
 #include <string.h>
 #include <sys/stat.h>
@@ -26,26 +29,44 @@ bool new_site_is_folder(const char *target) {
     return strcmp(target, "-") && (!dot || (strcmp(dot, ".yaml") && strcmp(dot, ".yml")));
 }
 
-/* The site file for a swarm can be needed during an outage, when a cluster without its settings would only be in the way. */
-static struct new_clusters find_clusters(struct search *s, const char *target) {
-    if (!search_is_outside_swarm(s) && !new_site_is_folder(target))
-        return (struct new_clusters){0};
+static struct new_clusters find_clusters(struct search *s) {
     const struct new_clusters clusters = new_clusters_find(s);
     if (clusters.setup && search_is_outside_swarm(s))
         search_leave_engine(s);
     return clusters;
 }
 
-static void print_next(struct app *c, const char *target, const struct val *written, const struct new_clusters *clusters) {
+/* Returns the setup of the swarm, or NULL. */
+static const struct val *describe_swarm(const struct search *s) {
+    size_t managers = 0;
+    for (size_t i = 0; i < s->all.n; i++)
+        managers += s->all.items[i]->manager;
+    const struct val *number = val_int(s->c->arena, (int64_t)managers);
+    return search_is_outside_swarm(s) ? NULL : discovery_call(s->c, "swarm.describe_setup", &number, 1);
+}
+
+/* The manual tells people to add `backups`, and a key that stands twice is an error. A merged one gives way to theirs. */
+static void print_swarm(struct arena *a, const struct val *setup, struct buf *out) {
+    const struct val *backups = val_get(setup, "backups");
+    if (!backups)
+        return;
+    new_site_add_comment(out, "", val_get_str(setup, "comment", ""));
+    buf_addc(out, '\n');
+    new_site_add_comment(out, "", "Where quorate finds the backups of the swarm, unless you add your own key `backups`.");
+    buf_adds(out, "<<:\n");
+    yaml_print_entries(val_map_with(a, NULL, "backups", backups), "  ", "\n", out);
+}
+
+static void print_next(struct app *c, const char *target, const struct val *written, const struct val *setups) {
     const char *file = written ? path_join(c->arena, target, "site.yaml") : target;
-    if (written && !clusters->setup) {
+    if (written && !val_len(setups)) {
         repository_finish(c, target, written);
-    } else if (clusters->setup) {
+    } else if (val_len(setups)) {
         if (written)
             repository_announce(c, target, written);
         else
             out_printf(stdout, "quorate created %s.\n", file);
-        new_clusters_finish(c, clusters, file);
+        next_steps_finish(c, setups, file);
     } else {
         out_printf(stdout, "quorate created %s. If an engine does not answer, correct its URL in this file. Then run:\n", file);
         out_printf(stdout, "  quorate diagnose --site %s\n", arena_shell_word(c->arena, file));
@@ -63,12 +84,19 @@ static const char *choose_name(struct arena *a, const char *target, const struct
 
 static int write_site(struct search *s, const char *target) {
     struct app *c = s->c;
-    const struct new_clusters clusters = find_clusters(s, target);
+    const struct new_clusters clusters = find_clusters(s);
+    const struct val *swarm = describe_swarm(s);
+    struct val *setups = val_list_new(c->arena);
+    if (swarm)
+        val_list_add(c->arena, setups, swarm);
+    if (clusters.setup)
+        val_list_add(c->arena, setups, clusters.setup);
     const struct machine *first = s->all.items[0];
     const bool piped = !strcmp(target, "-"), is_folder = new_site_is_folder(target);
     const char *missing = search_gap_text(s), *file = is_folder ? path_join(c->arena, target, "site.yaml") : target;
     struct buf text = BUF_INIT, table = BUF_INIT;
     machines_print(&s->all, choose_name(c->arena, target, first), missing, &s->tls, &text);
+    print_swarm(c->arena, swarm, &text);
     new_clusters_print(c, &clusters, &text);
     buf_adds(&text, is_folder ? "" : site_health_example);
     search_print_gap(s, &table);
@@ -86,7 +114,7 @@ static int write_site(struct search *s, const char *target) {
     if (ok)
         out_buf(piped ? stderr : stdout, &table);
     if (ok && !piped)
-        print_next(c, target, written, &clusters);
+        print_next(c, target, written, setups);
     buf_done(&text);
     buf_done(&table);
     return app_report(c);
