@@ -19,8 +19,9 @@ void attest_each_member(const struct def *family, const struct val *part, void (
             const struct val_pair *p = &records->map.pairs[k];
             const char *host = val_get_str(p->val, "host", NULL);
             const bool is_own_host = host && !val_get_bool(p->val, "shared_host", false);
-            fn(ud, &(struct member_names){.id = p->key, .label = val_get_str(p->val, "name", is_own_host ? host : p->key),
-                                          .host = host, .address = val_get_str(p->val, "addr", NULL)});
+            const char *alias = val_get_str(p->val, "alias", NULL), *label = alias ? alias : p->key;
+            fn(ud, &(struct member_names){.id = p->key, .label = val_get_str(p->val, "name", is_own_host ? host : label),
+                                          .alias = alias, .host = host, .address = val_get_str(p->val, "addr", NULL)});
         }
     }
 }
@@ -74,13 +75,6 @@ const char *attest_promise(struct arena *a, const char *names, bool allows_retur
         return arena_printf(a, "%s cannot come back with %s old state", names, are_several ? "their" : "its");
     return arena_printf(a, are_several ? "%s are off, and you will keep clients from them until they have rejoined"
                                        : "%s is off, and you will keep clients from it until it has rejoined", names);
-}
-
-const char *attest_second_question(struct arena *a, const struct site *s, const char *member, bool allows_return) {
-    if (!attest_untried(s, member))
-        return NULL;
-    return arena_printf(a, "%s. It is better to stop here, %s, and plan again. Is it still certain that %s?",
-                        attest_untried_text(a, s, member), attest_untried_remedy(s), attest_promise(a, member, allows_return));
 }
 
 static const struct val *text_of(const struct val *reason) {
@@ -149,6 +143,18 @@ const char *attest_names(struct arena *a, const struct site *s, const struct val
     const char *names = arena_strdup(a, b.data);
     buf_done(&b);
     return names;
+}
+
+const char *attest_unmarked(struct arena *a, const char *word) {
+    const size_t len = strlen(word), mark = strlen(attest_untried_mark);
+    return len > mark && !strcmp(word + len - mark, attest_untried_mark) ? arena_strndup(a, word, len - mark) : word;
+}
+
+const char *attest_host_of(struct arena *a, const char *address) {
+    const char *colon = address ? strrchr(address, ':') : NULL;
+    if (address && *address == '[')
+        return arena_strndup(a, address + 1, strcspn(address + 1, "]"));
+    return colon && strchr(address, ':') == colon ? arena_strndup(a, address, (size_t)(colon - address)) : address;
 }
 
 const struct val *attest_spell_fix(struct arena *a, const struct site *s, const struct val *fix) {

@@ -13,8 +13,9 @@ extern const char attest_untried_mark[];
 
 struct member_names {
     const char *id;
-    const char *label;          /* the name in plans and attestations: the name in the site, the host name, or the ID */
+    const char *label;          /* the name in plans and attestations: that in the site, the host name, `alias` or the ID */
     const char *host, *address; /* or NULL. The address can have a port */
+    const char *alias;          /* or NULL. The address of a machine outside the site, if no other machine has it */
 };
 /* Calls fn for each member that a part of the state lists. family can be NULL. */
 void attest_each_member(const struct def *family, const struct val *part, void (*fn)(void *ud, const struct member_names *m),
@@ -36,8 +37,6 @@ bool attest_site_allows_return(const struct site *s, const struct val *members);
 /* Returns what the operator confirms, such as "db1 is off, and you will keep clients from it until it has rejoined". names: one
  * name, or several with commas or "and". */
 const char *attest_promise(struct arena *a, const char *names, bool allows_return);
-/* Returns the question that follows the attestation of a machine that quorate never tried to reach. NULL for other machines. */
-const char *attest_second_question(struct arena *a, const struct site *s, const char *member, bool allows_return);
 /* Returns "MEMBER (ADDRESS): WHY. quorate tried URL: REASON". why: the reason in the action's `attests`, as a text or as
  * {why, address, has_error}. Omits the address if it is unknown, or equals the member's name or `address`. Omits the second
  * sentence if no URL has failed, or with `has_error`. */
@@ -50,6 +49,11 @@ const struct val *attest_texts(struct arena *a, const struct site *s, const stru
 const struct val *attest_val(struct arena *a, const struct site *s, const struct val *members);
 /* Returns the value for --attest that attests all members of {member: why}: "node2,node3:untried". */
 const char *attest_names(struct arena *a, const struct site *s, const struct val *members);
+
+/* Returns a word of --attest without attest_untried_mark. */
+const char *attest_unmarked(struct arena *a, const char *word);
+/* Returns the host of "10.0.0.1:2377" or "[fd00::1]:2377". Returns each other address unchanged, also NULL. */
+const char *attest_host_of(struct arena *a, const char *address);
 
 /* Returns the fix with the machines of its `attest` in the form of attest_names. The advice names the untried ones. */
 const struct val *attest_spell_fix(struct arena *a, const struct site *s, const struct val *fix);

@@ -192,6 +192,8 @@ static bool add_entry(struct look *k, const struct def *d, const char *layer, co
     f.is_cause = val_get_bool(d->decl, "is_cause", false);
     f.is_choice = val_get_bool(d->decl, "is_choice", false);
     f.only_before_loss = val_get_bool(v, "only_before_loss", false);
+    f.explains_outage = f.fault && val_get_bool(v, "explains_outage", false);
+    f.is_cause |= f.explains_outage;
     f.is_lasting = val_get_bool(v, "is_lasting", false);
     f.awaits = val_get_str(val_get(v, "wait"), "text", NULL);
     f.patience_ms = duration_or(val_get_str(val_get(v, "wait"), "timeout", NULL), 0);
@@ -310,11 +312,13 @@ static bool is_outage(const struct look *k, const struct finding *f) {
 }
 
 static void describe_layers(struct look *k) {
-    struct map *outages = map_new(k->arena), *needs = map_new(k->arena);
+    struct map *outages = map_new(k->arena), *urgent = map_new(k->arena), *needs = map_new(k->arena);
     for (size_t i = 0; i < k->n; i++) {
         const struct finding *f = &k->list[i];
         if (f->fault && !map_get(outages, f->layer) && is_outage(k, f))
             map_put(outages, f->layer, k);
+        if (f->explains_outage)
+            map_put(urgent, f->layer, k);
         if (!map_get(needs, f->layer)) {
             map_put(needs, f->layer, map_new(k->arena));
             layer_add_needs(k->ld->lib, f->layer, map_get(needs, f->layer));
@@ -323,14 +327,18 @@ static void describe_layers(struct look *k) {
     for (size_t i = 0; i < k->n; i++) {
         struct finding *f = &k->list[i];
         f->is_outage = map_get(outages, f->layer) != NULL;
+        f->comes_first = map_get(urgent, f->layer) != NULL;
+        f->is_urgent = f->is_outage || f->comes_first;
         f->needs = map_get(needs, f->layer);
     }
 }
 
 static int by_layer(const void *a, const void *b, void *lib) {
     const struct finding *x = a, *y = b;
-    if (x->is_outage != y->is_outage)
-        return y->is_outage - x->is_outage;
+    if (x->is_urgent != y->is_urgent)
+        return y->is_urgent - x->is_urgent;
+    if (x->comes_first != y->comes_first)
+        return y->comes_first - x->comes_first;
     const int layer = layer_cmp(lib, x->layer, y->layer), file = strcmp(x->def->file, y->def->file);
     if (layer || x->fault != y->fault)
         return layer ? layer : y->fault - x->fault;
@@ -383,8 +391,8 @@ bool finding_has_command(const struct finding *f) {
 }
 
 const struct finding *findings_blocker(const struct findings *all, const struct finding *f) {
-    for (const struct finding *below = all->list; map_count(f->needs) && below < f && below->is_outage; below++)
-        if (map_get(f->needs, below->layer))
+    for (const struct finding *below = all->list; map_count(f->needs) && below < f && below->is_urgent; below++)
+        if (below->is_outage && map_get(f->needs, below->layer))
             return below;
     return NULL;
 }

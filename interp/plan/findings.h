@@ -21,8 +21,10 @@ struct finding {
     bool fault;               /* false: a warning */
     bool is_cause;            /* other faults of the layer can be its symptoms */
     bool is_outage;           /* a fault of this layer stops its work. false: the layer has only lost redundancy */
+    bool comes_first;         /* the layer has a fault with `explains_outage` */
+    bool is_urgent;           /* this, or an outage */
     bool is_application;      /* the layer is an entry of `health` */
-    bool is_choice, only_before_loss, is_lasting; /* see quorate doc finding */
+    bool is_choice, only_before_loss, is_lasting, explains_outage; /* see quorate doc finding */
     const struct map *needs;  /* keys: the layers that `layer` depends on */
     const char *what;
     const struct val *evidence; /* a list of texts, or NULL */

@@ -23,16 +23,15 @@ struct question {
     const char *discard;  /* the member whose data the operator must give up, or NULL */
     const char *undiscarded; /* with `discard`: all members that the step still needs, as the value of --discard. Or NULL */
     const char *word;     /* for an approval: the word that the operator must type, which is the name of the site. NULL: "yes" */
-    bool begins;          /* for an approval: it is that of a whole plan, before the first step */
+    bool begins;          /* a yes approves the whole plan, before the first step */
     bool is_covered;      /* the operator has answered it with the approval of the plan */
     bool is_optional;     /* for an attestation: without it, the run begins, and asks again */
     bool changed;         /* for an approval: the values of the action have changed since the last request for approval */
     enum grade grade;     /* for an approval */
     bool disk;            /* for an attestation: the question is whether old data on the disk of this member is still needed */
     bool allows_return;   /* for an attestation: see attest_allows_return */
-    const char *again;    /* for an attestation: a second question, if quorate never tried to reach the machine; otherwise NULL */
-    const char *missing;  /* for an attestation: all members that need the same attestation before this step, as a value for --attest */
-    const struct site *site; /* for an attestation: the answer may also name other nodes of this site. Can be NULL */
+    bool is_untried;      /* for an attestation: see attest_untried */
+    const char *missing;  /* all members that one answer can attest or discard, as a value of the option. Or NULL */
     bool fact;            /* the question asks for a fact, not for an approval. --yes never answers this kind of question */
     bool manual;          /* for a fact: the question is whether a person has done the work of a manual step */
     bool is_decision;     /* with `manual`: the step needs no work, only the person's consent */

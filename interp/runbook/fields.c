@@ -74,7 +74,11 @@ static const char *const severities[] = {"error", "warning", NULL};
     {"fix", F_MAP | F_LIST | F_TEMPLATE | F_LATER, false, "the command to suggest if the condition is false, or a list of them", \
      fix_fields, NULL}
 
-const struct field check_fields[] = {CHECK_FIELDS, {0}};
+const struct field check_fields[] = {
+    CHECK_FIELDS,
+    {"lasting", F_BOOL, false, "true: time alone does not change the condition, so the run does not wait for it", NULL, NULL},
+    {0},
+};
 
 const struct field precondition_fields[] = {
     CHECK_FIELDS,

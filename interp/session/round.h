@@ -22,7 +22,12 @@ struct round_role {
     int (*agree)(struct app *c, struct prepared *p);
     /* Returns an asker that passes to `person` each question that the options of the repair do not answer. */
     struct asker *(*wrap_asker)(struct app *c, struct asker *person);
+    /* Whether the operator has attested this machine in any round, and it has not rejoined. */
+    bool (*is_attested)(const struct app *c, const char *member);
 };
+
+/* Whether this is a round, and each key of the map is an attested machine. No second operator can lock these machines. */
+bool round_has_attested(const struct app *c, const struct val *machines);
 
 /* ---- round_fault.c ---- */
 

@@ -81,3 +81,10 @@ int round_confirm_fault(struct app *c, const struct prepared *p, struct executio
     c->round->outdated.why = why ? arena_strdup(c->round->arena, why) : NULL;
     return why ? EXIT_MOVED : 0;
 }
+
+bool round_has_attested(const struct app *c, const struct val *machines) {
+    bool has_all = c->round && c->round->is_attested;
+    for (size_t i = 0; has_all && i < val_len(machines); i++)
+        has_all = c->round->is_attested(c, machines->map.pairs[i].key);
+    return has_all;
+}

@@ -49,9 +49,18 @@ cases:
     set: { app.members.node1: { role: down, unreachable: true } }
     attest: [node1]
     expect: { exit: 0, state: ['cluster.leader == "node2"'] }
-  - name: a machine that has left the site needs a confirmation
-    set: { app_restored.node1.value.contents.node: old }
+  - name: a machine that has left the site needs an attestation
+    set: &former { app_restored.node1.value.contents.node: old }
+    expect: { exit: 5, never: [restore.test.claim] }
+  - name: after this attestation, the restore goes on
+    set: *former
+    attest: [old]
     expect: { exit: 0, order: [former, restore.test.claim] }
+  - name: a failure after this attestation changes nothing
+    set: *former
+    attest: [old]
+    fail: { former: failed }
+    expect: { exit: 1, never: [restore.test.claim] }
   - name: a machine that has left the members can still run it
     set: { app_restored.node1.value.contents.node: retired }
     expect: { verdict: refused, check: former-member }

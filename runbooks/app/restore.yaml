@@ -65,9 +65,9 @@ preconditions:
       again, which loses nothing. To go back anyway, add --input backup=${{ vars.backup.id }}.
 steps:
   - id: former
-    if: vars.former.description ~= nil
-    manual: Make sure that ${{ vars.former.description }} is off, and never starts with its old disk
-    effect: {}
+    if: vars.former.name ~= nil
+    uses: app.give_up_machine
+    with: { name: "${{ vars.former.name }}", address: "${{ vars.former.address }}" }
 
   - id: restore
     on: ${{ vars.node }}

@@ -332,6 +332,7 @@ steps:
 postconditions:
   - id: data-in-place
     check: vars.is_part_of_restore or swarm.describe_waiting_data(state.swarm) == ""
+    lasting: true
     message: ${{ swarm.describe_waiting_data(state.swarm) }}
   - id: managers-agree
     check: swarm.managers_agree(state.swarm)

@@ -76,4 +76,5 @@ steps:
 postconditions:
   - id: data-in-place
     check: swarm.describe_waiting_data(state.swarm) == ""
+    lasting: true
     message: ${{ swarm.describe_waiting_data(state.swarm) }}

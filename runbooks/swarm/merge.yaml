@@ -205,6 +205,7 @@ steps:
 postconditions:
   - id: data-in-place
     check: swarm.describe_waiting_data(state.swarm) == ""
+    lasting: true
     message: ${{ swarm.describe_waiting_data(state.swarm) }}
   - id: one-swarm
     check: count(merge.apart(state.swarm, inputs.keep)) == 0

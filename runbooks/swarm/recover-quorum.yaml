@@ -257,7 +257,7 @@ steps:
 
   # 4. Empty machines take the place of the lost ones.
   - id: machines
-    if: count(swarm.former_managers(state.swarm)) > 0 and not swarm.is_leader_isolated(state.swarm)
+    if: swarm.expects_machines(state.swarm) and not swarm.is_leader_isolated(state.swarm)
     uses: swarm.until_machines_back
     with: { managers: "${{ inputs.managers }}" }
     timeout: ${{ inputs.replacements }}
@@ -320,6 +320,7 @@ steps:
 postconditions:
   - id: data-in-place
     check: swarm.describe_waiting_data(state.swarm) == ""
+    lasting: true
     message: ${{ swarm.describe_waiting_data(state.swarm) }}
   - id: reachable
     check: swarm.describe_cut_off(state.swarm) == ""
@@ -334,6 +335,7 @@ postconditions:
     fix: ${{ swarm.repair_fix(state.swarm) }}
   - id: enough-managers
     check: state.swarm.quorum.voters >= inputs.managers
+    lasting: true
     message: ${{ swarm.describe_too_few_managers(state.swarm, inputs.managers, run.attested) }}
     fix: ${{ swarm.manager_fixes(state.swarm, inputs.managers) }}
   - id: odd-managers
@@ -341,7 +343,7 @@ postconditions:
     message: ${{ swarm.describe_even_swarm(state.swarm) }}
     fix: ${{ swarm.manager_fixes(state.swarm) }}
   - id: all-tasks
-    check: count(swarm.underreplicated_services(state.swarm)) == 0
+    check: count(swarm.lacking_services(state.swarm)) == 0
     message: ${{ swarm.describe_lacking_services(state.swarm) }}.
     fix: { advice: To find the cause or restart the tasks, runbook: swarm/repair-services }
   - id: overlay

@@ -60,6 +60,7 @@ steps:
       not inputs.record.is_cut_off and swarm.should_join(state.swarm, inputs.record,
       { answered = inputs.answered, stayed = steps.leave.skipped },
       { managers = inputs.managers, reserved = inputs.reserved, as_worker = inputs.as_worker })
+    unplanned: ${{ swarm.record_fixes(state.swarm, inputs.record) }}
     uses: swarm.join
     with:
       node: ${{ inputs.record.name }}

@@ -124,6 +124,7 @@ steps:
 postconditions:
   - id: data-in-place
     check: swarm.describe_waiting_data(state.swarm) == ""
+    lasting: true
     message: ${{ swarm.describe_waiting_data(state.swarm) }}
   - id: result-managers-agree
     check: swarm.managers_agree(state.swarm)

@@ -53,6 +53,44 @@ cases:
         web: no node fulfils the constraint node.labels.zone==c. Run docker node update --label-add
         zone=c NODE
 
+  - name: a failed update is rolled back, and its tasks are not restarted
+    set: &updated
+      swarm.services.web.update: paused
+      swarm.services.web.failed_update: { began: "2026-03-01T11:58:00Z", image: "web:1" }
+    inputs: &back { roll_back: [web] }
+    expect:
+      exit: 0
+      order: ["back[web].update", "back[web].running"]
+      never: ["restart[web].update"]
+
+  - name: without an approval, no update is rolled back
+    set: *updated
+    inputs: *back
+    approve: false
+    expect: { exit: 5, never: ["back[web].update"] }
+
+  - name: a service without a failed update is not rolled back
+    inputs: *back
+    expect: { verdict: refused, check: update-failed }
+
+  - name: a rollback is never repeated, because this would bring the update back
+    set: *updated
+    inputs: { roll_back: [web, web] }
+    fail: { "back[web].update": lost }
+    expect: { exit: 0 }
+
+  - name: a failed rollback stops the run
+    set: *updated
+    inputs: *back
+    fail: { "back[web].update": failed }
+    expect: { exit: 1, never: ["back[web].running"] }
+
+  - name: a rollback that does not end leaves the fault
+    set: *updated
+    inputs: *back
+    fail: { "back[web].running": timeout }
+    expect: { exit: 11 }
+
   - name: a restart does not continue a paused update
     set: { swarm.services.web.update: paused }
     inputs: { services: [web] }

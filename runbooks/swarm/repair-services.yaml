@@ -7,7 +7,8 @@ description: |
   for example after a recovery, the runbook restarts the tasks of the service. The restart may
   disrupt clients. If the cause is known, the runbook names the cause and the next command. Examples
   are a missing image, or a constraint that no node meets. The run then ends with status 11. The
-  runbook never sets labels, loads images or changes the settings of a service.
+  runbook never sets labels or loads images. It rolls a failed update back only if you name the
+  service (--input roll_back=SERVICE), because the new version can have converted the data.
 
 inputs:
   services:
@@ -18,6 +19,11 @@ inputs:
       The services whose tasks may be restarted. The default is every service whose tasks are stuck
       without a known cause. If the restart policy of a service does not restart its tasks, or if
       its running tasks have local volumes, name the service here
+  roll_back:
+    type: list
+    items: string
+    default: []
+    description: The services that get their settings from before a failed update
   patience:
     type: duration
     default: 30s
@@ -25,7 +31,7 @@ inputs:
   restart:
     type: duration
     default: 3m
-    description: How long the restart of a service may take
+    description: How long the restart or the rollback of a service may take
 
 state:
   swarm: { probe: swarm.cluster }
@@ -45,11 +51,40 @@ preconditions:
       The swarm does not have these services:
       ${{ table.concat(swarm.unknown_services(state.swarm, inputs.services), ', ') }}. To list the
       services, run docker service ls on a manager.
+  - id: update-failed
+    check: >-
+      all(inputs.roll_back,
+      function(name) return (state.swarm.services[name] or {}).failed_update ~= nil end)
+    message: >-
+      Not each of these services has a fault after an update:
+      ${{ table.concat(inputs.roll_back, ', ') }}. To see their state, run docker service ps.
   - id: tasks-missing
     check: not swarm.has_quorum(state.swarm) or swarm.missing_tasks(state.swarm) ~= ""
     message: All services run all their tasks, so there is nothing to repair.
 
 steps:
+  - id: back
+    title: Take back the update of ${{ item }}
+    for_each: ${{ inputs.roll_back }}
+    steps:
+      - id: update
+        title: Roll back ${{ item }}
+        note: ${{ swarm.describe_rollback(state.swarm, item) }}
+        if: state.swarm.services[item].failed_update ~= nil
+        uses: swarm.roll_back
+        with:
+          service: ${{ item }}
+          update: ${{ state.swarm.services[item].failed_update.began }}
+      - id: running
+        title: Wait until ${{ item }} runs all its tasks
+        if: not steps.update.skipped
+        wait_for: state.swarm.services[item].update ~= "rollback_started"
+        every: 2s
+        timeout: ${{ inputs.restart }}
+        effect:
+          swarm: ${{ swarm.after_tasks_restarted(state.swarm, item, "rollback_completed") }}
+        on_failure: continue
+
   - id: patience
     title: Give the tasks time to start without a restart
     if: not swarm.have_ended(state.swarm, inputs.services)

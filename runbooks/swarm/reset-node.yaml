@@ -182,6 +182,7 @@ steps:
 postconditions:
   - id: data-in-place
     check: swarm.describe_waiting_data(state.swarm) == ""
+    lasting: true
     message: ${{ swarm.describe_waiting_data(state.swarm) }}
   - id: deployed
     check: swarm.describe_undeployed(state.swarm) == ""

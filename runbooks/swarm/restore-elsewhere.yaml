@@ -12,6 +12,7 @@ inputs:
     type: integer
     default: ${{ swarm.usual_manager_count(state.swarm) }}
     description: The wanted number of managers
+  machines: { type: map, default: {}, description: From swarm.machines_of_backup }
   join: { type: list, items: node, required: true, description: Machines that can become managers }
   key_file: { type: path, description: A file with the unlock key of an autolocked swarm }
   stop_engine: { type: list, items: string, required: true, description: See swarm/restore }
@@ -76,21 +77,22 @@ steps:
   - { id: calm, uses: swarm.until_node_states_known, on_failure: continue }
 
   - id: managers
-    title: Replace the other managers of the backup
+    title: Replace the other lost nodes of the backup
     vars:
       machines: >-
         ${{ swarm.new_managers_after_restore(state.swarm, inputs.join,
-        steps.move.skipped and 1 or inputs.managers) }}
+        steps.move.skipped and 1 or inputs.managers,
+        steps.move.skipped and {} or inputs.machines) }}
     steps:
       - id: old
         title: Delete the old record of ${{ item.name }}
         note: ${{ swarm.volume_warning(state.swarm, item.node_id) }}
-        for_each: ${{ swarm.leftover_nodes(state.swarm) }}
+        for_each: ${{ swarm.records_after_restore(state.swarm, inputs.machines) }}
         unplanned: ${{ swarm.record_fixes(state.swarm, item) }}
         uses: swarm.remove_node
         with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}", place: keep }
       - id: add
-        title: Make ${{ item.name }} a manager
+        title: Make ${{ item.name }} a ${{ item.role }}
         for_each: ${{ vars.machines }}
         unplanned: ${{ swarm.manager_fixes(state.swarm, inputs.managers) }}
         steps:
@@ -103,7 +105,7 @@ steps:
               node: ${{ item.name }}
               node_id: ${{ item.node_id }}
               rejoin:
-                role: manager
+                role: ${{ item.role }}
                 labels: ${{ item.labels }}
                 availability: ${{ item.availability }}
                 data_path_addr: ${{ inputs.data_path_addr[item.name] }}
@@ -117,11 +119,11 @@ steps:
             uses: swarm.remove_node
             with: { node_id: "${{ item.node_id }}", name: "${{ item.name }}", left: true }
           - id: join
-            title: Join ${{ item.name }} as a manager
+            title: Join ${{ item.name }} as a ${{ item.role }}
             uses: swarm.join
             with:
               node: ${{ item.name }}
-              role: manager
+              role: ${{ item.role }}
               labels: ${{ item.labels }}
               availability: ${{ item.availability }}
               left: ${{ item.node_id ~= nil }}
@@ -134,9 +136,6 @@ steps:
     on_failure: continue
 
 postconditions:
-  - id: data-in-place
-    check: swarm.describe_waiting_data(state.swarm) == ""
-    message: ${{ swarm.describe_waiting_data(state.swarm) }}
   - id: moved
     check: not swarm.advertises(state.swarm, inputs.node, inputs.old_address)
     message: >-

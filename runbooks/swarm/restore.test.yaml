@@ -64,6 +64,17 @@ cases:
     attest: []
     expect: { verdict: safe, order: [start, found, services], never: [recover] }
 
+  - name: a stack that waits for its data is remaining work, and no step waits for its tasks
+    set: *only
+    inputs: { file: /backups/swarm.tgz }
+    attest: []
+    happen:
+      found:
+        swarm.services.shop_db:
+          { mode: replicated, desired: 1, running: 0, spread: {}, has_data: true, saved_stack: shop,
+            problems: [{ kind: blocked, tasks: 1, what: its volume waits for its data }] }
+    expect: { exit: 11, message: The stack shop waits for the data of shop_db }
+
   - name: workers and tasks that do not return to the only manager are reported
     set: *only
     inputs: { file: /backups/swarm.tgz }

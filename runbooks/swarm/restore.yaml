@@ -92,6 +92,9 @@ vars:
   containers: ${{ swarm.running_containers(state.swarm) }}
   new_swarm: ${{ swarm.replaceable_swarm(state.swarm, state.backup) }}
   new_address: ${{ swarm.address_after_restore(inputs.address, site.nodes[inputs.node]) or "" }}
+  machines: >-
+    ${{ swarm.machines_of_backup(swarm.before_restore(state.swarm, vars.new_swarm.id), state.backup,
+    inputs.node, inputs.address) }}
   # The preconditions judge these inputs together, so that the first refusal lists all requirements.
   given:
     file: ${{ inputs.file }}
@@ -197,6 +200,8 @@ steps:
       may_be_older: ${{ state.backup.manifest == false or nil }}
       key_file: ${{ inputs.key_file }}
       root: ${{ state.swarm.engines[inputs.node].root_dir }}
+      former: ${{ state.backup.node }}
+      machines: ${{ vars.machines }}
       old_address: &old_address ${{ vars.new_address ~= "" and inputs.address or nil }}
       data_path_addr: >-
         ${{ vars.new_address ~= "" and swarm.data_path_after_restore(state.backup, inputs) or nil }}
@@ -243,6 +248,7 @@ steps:
       root: ${{ steps.stop.outputs.root }}
       restored: true
       managers: ${{ state.backup.managers }}
+      machines: ${{ vars.machines }}
       old_address: *old_address
       locked: ${{ state.backup.unlock_key }}
 
@@ -275,8 +281,9 @@ steps:
       node: ${{ inputs.node }}
       old_address: ${{ inputs.address }}
       address: ${{ vars.new_address }}
-      managers: ${{ inputs.managers }}
-      join: ${{ swarm.spare_machines(state.swarm, inputs.node, inputs.join) }}
+      managers: &managers ${{ inputs.managers or swarm.managers_of_backup(state.backup) }}
+      machines: ${{ vars.machines }}
+      join: ${{ swarm.spare_machines(state.swarm, inputs.node, inputs.join, vars.machines) }}
       key_file: ${{ inputs.key_file }}
       stop_engine: ${{ inputs.stop_engine }}
       start_engine: ${{ inputs.start_engine }}
@@ -290,7 +297,7 @@ steps:
     uses: runbook:swarm/recover-quorum
     with:
       survivor: ${{ inputs.node }}
-      managers: ${{ inputs.managers }}
+      managers: *managers
       grace: 1s
       copy_aside: false
       key_file: ${{ inputs.key_file }}
@@ -333,6 +340,10 @@ always:
     with: { node: "${{ inputs.node }}" }
 
 postconditions:
+  - id: data-in-place
+    check: swarm.describe_waiting_data(state.swarm) == ""
+    lasting: true
+    message: The swarm is restored. ${{ swarm.describe_waiting_data(state.swarm) }}
   - id: no-problem
     check: swarm.recovery_problem(state.swarm) == ""
     message: ${{ swarm.recovery_problem(state.swarm) }}
@@ -352,7 +363,7 @@ postconditions:
       worker). If the swarm is autolocked, rotate the unlock key (docker swarm unlock-key --rotate).
     fix: ${{ swarm.manager_fixes(state.swarm, inputs.managers) }}
   - id: all-tasks
-    check: count(swarm.underreplicated_services(state.swarm)) == 0
+    check: count(swarm.lacking_services(state.swarm)) == 0
     message: The swarm is restored. ${{ swarm.describe_lacking_services(state.swarm) }}.
     fix: { advice: To find the cause or restart the tasks, runbook: swarm/repair-services }
   - id: overlay

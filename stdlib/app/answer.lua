@@ -29,6 +29,7 @@ end
 
 local function describe_failure(rows, container)
   if not container then return rows.service and "has no running task" or "has no container" end
+  if lib.is_former(container) then return "has only its container from before a restore" end
   local is_left = container.State.Status == "paused" and contains(lib.column(rows, "overdue"), container.Id)
   return is_left and "is paused, because a backup of quorate has not ended its pause" or lib.describe_failure(container)
 end
@@ -92,7 +93,9 @@ local function compare_data(member, rows, found, containers, is_stack)
     end
   end
   member.replaced, member.unused = lib.some(unique(replaced)), lib.some(unique(unused))
-  local has_own = is_stack and found.written[1] ~= nil or not is_stack and member.has_containers -- a task is replaceable
+  -- A task is replaceable. A restore creates empty volumes long before it fills them.
+  local has_own = not is_stack and member.has_containers or
+    is_stack and any(found.written, function(place) return not contains(lib.column(rows, "hollow"), place.path) end)
   member.has_data = has_own or intact > 0 or member.is_restoring == true
   member.lacks_only_containers = intact > 0 and not (member.has_containers or member.replaced or member.is_restoring)
 end
@@ -175,7 +178,7 @@ m.parse_member = func {
     local is_stack = rows.service ~= nil or any(all, function(container) return lib.label(container, "swarm.task.id") ~= nil end)
     local stack = part.read_stack(project, rows, containers, is_stack)
     local found = places.choose(concat(containers, stack.idle), rows, project, settings, stack.is_spread)
-    local member = { root = found.root, runs = any(all, lib.is_up) or next(stack.elsewhere) ~= nil,
+    local member = { root = found.root, runs = not rows.exchanging and (any(all, lib.is_up) or next(stack.elsewhere) ~= nil),
                      has_containers = all[1] ~= nil, evidence = list{}, is_restoring = rows.restoring and true,
                      paths = found.paths, expected = list_expected(project, rows, containers, stack),
                      lacking = describe_reasons(found.lacking), lacks = lib.some(lib.list_reasons(found.lacking)),

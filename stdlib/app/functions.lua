@@ -134,15 +134,16 @@ m.members_with_logs = func {
 }
 
 m.find_former_machine = func {
-  summary = "find_former_machine(site, cluster, name, backup) → { node } or { description } of the backup's machine, or {}",
+  summary = "find_former_machine(site, cluster, name, backup) → { node } or { name, address } of the backup's machine, or {}",
   description = "The result is empty if that machine is a member, or if this one has made or followed the newest backup.",
   call = function(site, cluster, name, backup)
     if not backup.node or contains(lib.facts(cluster, name).origins or {}, backup.newest_origin or "") then return {} end
-    local node = site.nodes[backup.node]
-    if node and (not backup.address or node.address == backup.address) then
-      return { node = not cluster.members[backup.node] and backup.node or nil }
+    local _, node = find(site.nodes, function(one) return backup.address ~= nil and one.address == backup.address end)
+    if site.nodes[backup.node] and (site.nodes[backup.node].address == backup.address or not backup.address) then
+      node = backup.node
     end
-    return { description = "the former machine " .. backup.node .. (backup.address and " (" .. backup.address .. ")" or "") }
+    if node then return { node = not cluster.members[node] and node or nil } end
+    return { name = backup.node, address = backup.address }
   end,
 }
 

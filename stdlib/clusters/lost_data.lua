@@ -29,12 +29,16 @@ findings.lost_data = finding {
     local backup = c.leader and sides.find_backup(c)
     local loss = backup and describe_loss(c, backup)
     if not loss then return nil end
+    local fix = not members.find_manager(c) and leaderless.fixes(backup.runbook) or nil
+    if backup.origin and fix and not any(c.members, function(m) return members.facts(m).has_data or m.unreachable end) then
+      return list{ { what = name .. " runs without the data of its backup", evidence = list{ backup.evidence }, fix = fix } }
+    end
     return list{ {
       what = name .. ": " .. c.leader .. loss,
       evidence = list{ backup.evidence },
       advice = backup.advice or
         "If its data folder is not mounted, stop the server, and mount the folder. Otherwise restore the backup.",
-      fix = not members.find_manager(c) and leaderless.fixes(backup.runbook) or nil,
+      fix = fix,
     } }
   end,
 }

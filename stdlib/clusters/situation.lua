@@ -21,6 +21,7 @@ local function is_equal(a, b)
   return count(a) == count(b) and all(keys(a), function(key) return is_equal(a[key], b[key]) end)
 end
 
+local works = { running = true, leading = true }
 local rank = { unreachable = 1, down = 2, running = 3, leading = 4 }
 
 local function has_new_writes(was, now)
@@ -57,6 +58,8 @@ functions.changes_since = func {
       if now.condition ~= "unknown" then
         local text, kind = describe_change(name, was, now)
         local starts = (situation.explained or {})[name] -- false: a step stops the member, which does not explain a start
+        -- Any manager can speak for an instance on several machines.
+        if c.is_solo and c.leader and works[was.condition] and works[now.condition] then text = nil end
         -- One start runs a solo cluster on all its machines.
         if c.is_solo and c.members[name].role == "following" and (situation.explained or {})[c.leader] then starts = true end
         if text and not starts and (starts == nil or kind == "start") then changes[kind] = changes[kind] or text end

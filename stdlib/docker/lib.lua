@@ -267,7 +267,8 @@ function lib.read_archive(ctx, file, renamed)
   local other = not renamed and next(a.members) == nil and lib.find_renamed_swarm(a.names or {})
   if other then return lib.read_archive(ctx, file, (string.gsub(other, "^%./", ""))) end
   local startup = library "swarm/startup"
-  a.cluster_id, a.managers = startup.read_cluster_id(a.certificate), a.peers and count(startup.parse_peers(a.peers))
+  a.cluster_id, a.peers = startup.read_cluster_id(a.certificate), a.peers and startup.parse_peers(a.peers)
+  a.managers = a.peers and count(a.peers)
   local prefix = string.match(tostring(a.first), "^%./") or ""
   local lacks_key = a.ok and lacks_swarm_key(a)
   for name in pairs(a.members) do a.names[#a.names + 1] = prefix .. name end

@@ -5,6 +5,8 @@ package.path = (os.getenv("ROOT") or ".") .. "/tests/stdlib/?.lua;" .. package.p
 local H = require "harness"
 local E, test, same = H.env, H.test, H.same
 local swarm, reader, list = H.family("swarm"), E.library "swarm/service_state", E.list
+local dkjson = require "dkjson"
+E.json = { encode = function(value) return dkjson.encode(value, { keyorder = { "ContainerSpec", "Image" } }) end }
 
 local function has(text, words) assert(tostring(text):find(words, 1, true), tostring(text)) end
 local function lacks(text, words) assert(not tostring(text):find(words, 1, true), tostring(text)) end
@@ -47,7 +49,7 @@ local function observe(tasks, o)
                              EndpointSpec = { Ports = o.ports }, UpdateConfig = o.config, RollbackConfig = o.rollback } }
   local answers = { ["/services"] = list{ service, table.unpack(o.others or {}) }, ["/tasks"] = list(tasks),
                     ["/networks"] = o.networks or list{} }
-  local ctx = { now = function() return now * 1000 end,
+  local ctx = { now = function() return now * 1000 end, site = { clusters = o.clusters },
                 all = function(calls) return E.map(calls, function(f) return f() end) end }
   requests = list{}
   function ctx.docker(name)
@@ -753,14 +755,23 @@ test("missing chains of iptables need a restart of the engine, and an earlier ro
   lacks(text("OWN", 7200), "restart the engine")
 end)
 
-test("the first advice for a paused update to a missing image is the previous image", function()
-  local function advice(previous)
-    return told(failures("rejected", "No such image: web:2"),
-                { update = { State = "paused" }, previous = { ContainerSpec = { Image = previous } } }):match("[^|]*$")
+test("a fault after an update of the tasks gets a rollback, which comes before the restore of its stack", function()
+  local function find(update, image)
+    local s = observe(failures("rejected", "No such image: web:2"),
+                      { update = update, previous = { ContainerSpec = { Image = image } } })
+    s.services.web.saved_stack = "shop"
+    return swarm.tasks_missing.when({ swarm = s }, ago(0))[1]
   end
-  assert(advice("web:1"):find("^ Return to the previous image web:1: docker service rollback web"), advice("web:1"))
-  same(1, select(2, advice("web:1"):gsub("rollback", "")))
-  lacks(advice("web:2"), "previous image")
+  for _, update in ipairs{ { State = "paused", StartedAt = ago(9000) }, { State = "completed", StartedAt = ago(60) } } do
+    local found = find(update, "web:1")
+    same("web", found.fix.inputs.roll_back[1])
+    same(true, found.explains_outage)
+    has(table.concat(found.evidence), "Check the name of the image")
+    lacks(table.concat(found.evidence), "docker service rollback")
+  end
+  same(nil, find({ State = "paused", StartedAt = ago(60) }, "web:2").fix, "only a restart")
+  same(nil, find({ State = "completed", StartedAt = ago(9000) }, "web:1").fix, "it has worked for hours")
+  same(nil, find({ State = "rollback_completed", StartedAt = ago(60) }, "web:1").fix, "this would bring the update back")
 end)
 
 H.run()

@@ -297,7 +297,7 @@ test("equal host names do not make a worker a ghost", function()
   same(0, #swarm.leftover_nodes(s))
   same("node3", E.keys(swarm.remove_node.attests({ swarm = s }, { node_id = "id3" }))[1])
   s = probe({ node1 = manager(1, { 1, 2 }, list_of), node2 = manager(2, { 1, 2 }, list_of) }, { "node1", "node2" })
-  same("id3", swarm.lib.label(s.nodes.id3, "id3"))
+  same("10.0.0.3", swarm.lib.label(s.nodes.id3, "id3"))
 end)
 
 test("addresses are compared in all their spellings", function()

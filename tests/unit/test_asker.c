@@ -70,11 +70,8 @@ static struct person put(const struct question *q, const char *const *answers) {
     return p;
 }
 
-static struct person ask(const char *again, const char *const *answers) {
-    const struct site site = {.nodes = &(struct site_node){.name = "node2"}, .nnodes = 1};
-    const struct question q = {.path = "force", .text = "Is it certain?", .attest = "node3", .missing = "node3", .site = &site,
-                               .again = again};
-    return put(&q, answers);
+static struct person ask(const char *missing, const char *const *answers) {
+    return put(&(struct question){.path = "force", .text = "Is it certain?", .attest = "node3", .missing = missing}, answers);
 }
 
 static void only_a_question_about_an_action_says_what_happens_to_the_step(void **state) {
@@ -89,40 +86,33 @@ static void only_a_question_about_an_action_says_what_happens_to_the_step(void *
     assert_non_null(strstr(p.text, "no if the step did nothing (it runs again), or press Enter to stop: "));
 }
 
-static void a_machine_that_was_tried_needs_one_answer(void **state) {
+static void an_answer_has_only_machines_of_its_question(void **state) {
     (void)state;
-    struct person p = ask(NULL, (const char *const[]){"node2, NODE3\n", NULL});
+    struct person p = ask("node2,node3", (const char *const[]){"node2, NODE3\n", NULL});
     assert_true(p.yes);
     assert_string_equal(p.how, "terminal");
-    p = ask(NULL, (const char *const[]){"yes\n", "\n", NULL}); /* a wrong answer repeats the question */
-    assert_false(p.yes);
-    p = ask(NULL, (const char *const[]){"node2, but not node3\n", "\n", NULL});
-    assert_false(p.yes);
+    assert_non_null(strstr(p.text, "If so, type node2, node3, or press Enter to stop: "));
+    assert_false(ask("node2,node3", (const char *const[]){"node2\n", NULL}).yes);
+    assert_false(ask("node3", (const char *const[]){"yes\n", "\n", NULL}).yes); /* a wrong answer repeats the question */
+    assert_false(ask("node2,node3", (const char *const[]){"node2, but not node3\n", "\n", NULL}).yes);
     p = put(&(struct question){.path = "a", .text = "Lose?", .discard = "db2"}, (const char *const[]){"keep db2\n", "\n", NULL});
     assert_false(p.yes);
 }
 
-static void a_machine_that_was_never_tried_needs_two_answers(void **state) {
+static void a_machine_that_was_never_tried_needs_one_answer_with_or_without_its_mark(void **state) {
     (void)state;
-    static const char again[] = "quorate never tried to reach node3";
-    struct person p = ask(again, (const char *const[]){"node3\n", "node3\n", NULL});
+    const struct person p = ask("node3:untried", (const char *const[]){"node3\n", NULL});
     assert_true(p.yes);
-    assert_string_equal(p.how, "terminal, asked twice");
-    assert_non_null(strstr(p.text, again));
-    p = ask(again, (const char *const[]){"node3,node3\n", NULL});
-    assert_string_equal(p.how, "terminal, asked twice");
-    p = ask(again, (const char *const[]){"node3\n", "\n", NULL});
-    assert_false(p.yes);
-    p = ask(again, (const char *const[]){"no\n", NULL});
-    assert_false(p.yes);
-    assert_null(strstr(p.text, again));
+    assert_non_null(strstr(p.text, "never tried to reach it.\r\nIf so, type node3, or"));
+    assert_true(ask("node3:untried", (const char *const[]){"node3:untried\n", NULL}).yes);
+    assert_false(ask("node3:untried", (const char *const[]){"no\n", NULL}).yes);
 }
 
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_a_question_about_an_action_says_what_happens_to_the_step),
-        cmocka_unit_test(a_machine_that_was_tried_needs_one_answer),
-        cmocka_unit_test(a_machine_that_was_never_tried_needs_two_answers),
+        cmocka_unit_test(an_answer_has_only_machines_of_its_question),
+        cmocka_unit_test(a_machine_that_was_never_tried_needs_one_answer_with_or_without_its_mark),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,6 @@
 #include "cmd/repair/repair.h"
 
+#include "lua/library/family.h"
 #include "plan/attest.h"
 #include "runbook/site/clusters.h"
 #include "session/prepare/prepare.h"
@@ -7,6 +8,26 @@
 #include <string.h>
 
 /* A member that has rejoined has new data. A decision about its old data must not cover a second failure. */
+
+/* The label of a machine outside the site depends on what a look can read of it, but its address stays. */
+static bool is_same_machine(const struct repair *r, const char *x, const char *y) {
+    const char *of_x = map_get(r->addresses, x), *of_y = map_get(r->addresses, y);
+    return attest_same_name(of_x ? of_x : x, of_y ? of_y : y);
+}
+
+struct address_search {
+    struct repair *repair;
+    const struct site *site;
+};
+
+static void note_address(void *ud, const struct member_names *m) {
+    const struct address_search *search = ud;
+    struct repair *r = search->repair;
+    if (!m->alias || site_node(search->site, m->label) || map_get(r->addresses, m->label))
+        return;
+    map_put(r->addresses, arena_strdup(r->arena, m->label), arena_strdup(r->arena, m->alias));
+    map_put(r->addresses, arena_strdup(r->arena, m->id), arena_strdup(r->arena, m->alias));
+}
 
 void decision_add(struct repair *r, struct decision d, const char *used_in) {
     d.member = arena_strdup(r->arena, d.member);
@@ -38,7 +59,7 @@ bool decisions_discard_machine(struct repair *r, struct decision d) {
 
 bool decisions_have_attested(const struct repair *r, const char *member) {
     for (const struct decision *d = r->decisions; d < r->decisions + r->ndecisions; d++)
-        if (!d->is_discard && !d->is_reminder && attest_same_name(d->member, member))
+        if (!d->is_discard && !d->is_reminder && !map_count(d->rejoined) && is_same_machine(r, d->member, member))
             return true;
     return false;
 }
@@ -61,18 +82,19 @@ bool decisions_resolve(struct repair *r, struct app *c, const struct diagnosis *
 }
 
 /* drawing: see ui/html/README.md. */
-static bool works_in(const struct val *drawing, const char *member) {
+static bool works_in(const struct repair *r, const struct val *drawing, const char *member) {
     const struct val *groups = val_get(drawing, "groups");
     const struct val *const lists[] = {val_get(drawing, "members"), val_get(drawing, "workers")};
     for (size_t i = 0; i < val_len(groups); i++)
-        if (works_in(val_at(groups, i), member))
+        if (works_in(r, val_at(groups, i), member))
             return true;
     for (size_t k = 0; k < sizeof lists / sizeof(void *); k++)
         for (size_t i = 0; i < val_len(lists[k]); i++) {
             const struct val_pair *p = val_is(lists[k], VAL_MAP) ? &lists[k]->map.pairs[i] : NULL;
             const struct val *m = p ? p->val : val_at(lists[k], i);
             const char *state = val_get_str(m, "state", "");
-            if (!strcmp(val_get_str(m, "name", p ? p->key : ""), member) && (!strcmp(state, "up") || !strcmp(state, "leader")))
+            const bool works = !strcmp(state, "up") || !strcmp(state, "leader");
+            if (works && is_same_machine(r, val_get_str(m, "name", p ? p->key : ""), member))
                 return true;
         }
     return false;
@@ -87,7 +109,7 @@ static void note_members(struct repair *r, const struct val *parts) {
             if (d->layer && strcmp(d->layer, layer) != 0)
                 continue;
             /* Without a drawing, quorate cannot see a rejoin. The decision then ends with its first use. */
-            if (drawing && (!works_in(drawing, d->member) || val_get_bool(drawing, "split", false)))
+            if (drawing && (!works_in(r, drawing, d->member) || val_get_bool(drawing, "split", false)))
                 map_put(d->left, layer, r);
             else if (map_get(d->left, layer))
                 map_put(d->rejoined, layer, r);
@@ -113,6 +135,9 @@ const struct val *decisions_discarded(const struct repair *r, const char *layer)
 }
 
 void decisions_update(struct repair *r, struct app *c, struct diagnosis *d) {
+    struct address_search search = {r, c->site};
+    for (const struct seen *s = d->seen.parts; s < d->seen.parts + d->seen.n; s++)
+        attest_each_member(family_get(c->lib, s->part.probe->family, NULL), s->val, note_address, &search);
     if (r->ndecisions)
         note_members(r, val_get(follow_describe(c, d, true), "parts"));
     const char *layer = d->first && d->first->fault ? d->first->layer : NULL;
@@ -122,19 +147,19 @@ void decisions_update(struct repair *r, struct app *c, struct diagnosis *d) {
         diagnosis_judge(c, d, true);
 }
 
-static bool answers(const struct decision *d, const char *layer, const struct question *q) {
+static bool answers(const struct repair *r, const struct decision *d, const char *layer, const struct question *q) {
     const char *member = d->is_discard ? q->discard : q->attest;
-    if (d->is_reminder || !member || !attest_same_name(member, d->member) || (d->layer && strcmp(d->layer, layer) != 0))
+    if (d->is_reminder || !member || !is_same_machine(r, member, d->member) || (d->layer && strcmp(d->layer, layer) != 0))
         return false;
     const bool is_other_question = q->disk || (d->allows_return && !q->allows_return) || map_count(d->rejoined);
     if (d->is_typed && is_other_question) /* the person is here, and can answer it */
         return false;
-    return !map_get(d->rejoined, layer) && (!q->again || d->is_for_untried);
+    return !map_get(d->rejoined, layer) && (!q->is_untried || d->is_for_untried);
 }
 
 const struct decision *decision_use(struct repair *r, const char *layer, const struct question *q, const struct val *attested) {
     for (size_t i = 0; i < r->ndecisions; i++)
-        if (answers(&r->decisions[i], layer, q) && (!r->decisions[i].needs_attestation || val_get(attested, q->discard))) {
+        if (answers(r, &r->decisions[i], layer, q) && (!r->decisions[i].needs_attestation || val_get(attested, q->discard))) {
             map_put(r->decisions[i].left, layer, r);
             r->decisions[i].is_spent = false;
             r->decisions[i].used_in = val_len(r->runs) + 1;

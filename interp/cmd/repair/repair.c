@@ -81,6 +81,7 @@ static void describe_fault(struct app *c, const struct diagnosis *d, const struc
     val_map_set(a, seen, "causes", causes);
     val_map_set(a, seen, "repairs", first->repairs);
     val_map_set(a, seen, "is_outage", val_bool(a, first->is_outage || d->has_outage));
+    val_map_set(a, seen, "explains_outage", val_bool(a, first->explains_outage && !first->is_outage));
     val_map_set(a, seen, "has_other", val_bool(a, has_other));
     val_map_set(a, seen, "is_first_try", val_bool(a, first->is_first_try));
     val_map_set(a, seen, "is_harmless", val_bool(a, first->is_accepted && !first->has_loss));
@@ -92,7 +93,7 @@ static void fill_queue(struct repair *r, const struct app *c, const struct diagn
     r->queued_ms = clock_system()->mono_ms(clock_system());
     if (c->world || c->site->nclusters <= few_clusters || !d->first || !d->first->fault)
         return;
-    for (const struct finding *f = d->first + 1; f < d->found.list + d->found.n && f->is_outage == d->first->is_outage; f++)
+    for (const struct finding *f = d->first + 1; f < d->found.list + d->found.n && f->is_urgent == d->first->is_urgent; f++)
         if (f->fault && strcmp(f->layer, f[-1].layer) != 0 && site_cluster(c->site, f->layer))
             val_list_add(r->arena, r->queue, val_str(r->arena, arena_strdup(r->arena, f->layer)));
 }
@@ -328,7 +329,8 @@ int cmd_repair(struct app *c) {
                        .assumed = val_list_new(a), .offered = map_new(a), .refused = map_new(a), .runs = val_list_new(a),
                        .incomplete = val_map_new(a), .ended = val_map_new(a), .promoted = val_map_new(a),
                        .next = val_list_new(a), .left_out = val_list_new(a), .taken = map_new(a), .spent = map_new(a),
-                       .awaited = val_map_new(a), .finished = val_map_new(a), .leaderless = map_new(a)};
+                       .awaited = val_map_new(a), .finished = val_map_new(a), .leaderless = map_new(a),
+                       .addresses = map_new(a)};
     secrets_keep(c);
     if (!app_language(c))
         return app_report(c);

@@ -10,7 +10,7 @@
 
 /* An attestation or a discard. */
 struct decision {
-    const char *word;     /* as in the option. NULL: it is from no option */
+    const char *word;     /* its value of the option in printed commands, or NULL */
     const char *member;   /* its name in plans */
     const char *layer;    /* NULL: all layers */
     bool is_discard;
@@ -18,7 +18,7 @@ struct decision {
     bool is_typed;        /* on the terminal, in an earlier round */
     bool is_reminder;     /* a run has treated the machine as lost. This entry answers no question */
     size_t used_in;       /* the number of the last round that has used it, or 0 */
-    bool is_spent;        /* this round has succeeded */
+    bool is_spent;        /* a discard whose round has succeeded */
     bool is_for_untried;  /* see attest_untried */
     bool allows_return;   /* the typed answer or the run had this question, see attest_allows_return */
     struct map *left;     /* keys: the layers in which the member has not worked, or whose runs have used the decision */
@@ -42,6 +42,8 @@ struct repair {
     const struct val *inputs; /* of --input and --inputs */
     struct decision *decisions;
     size_t ndecisions, capdecisions;
+    struct map *addresses;   /* the label or ID of a machine outside the site → its address, from all looks */
+    bool has_named_site;     /* the person has approved a permanent loss with the name of the site */
     const struct val *world; /* the simulated cluster after the last round, or NULL */
     struct val *assumed;     /* the layers whose repair a rehearsal cannot show */
     bool is_unmodelled;      /* the last round of a rehearsal has a step without an effect */
@@ -57,7 +59,8 @@ struct repair {
     /* The last look: follow_describe, and `run`, which is unfinished. `causes`: layer → fault, for the first fault and for the
      * layers that it needs. `is_harmless`: the plan of `fix` has no loss. `watch`: the first fault as in plan/fault.h. `repairs`:
      * those of its finding. `has_other`: another fault has a runbook. `wait`: {text, ms}, if only time may be missing.
-     * `is_first_try`: as in struct finding. `values`: see round_role.seen_parts. `untested`: see diagnosis_untested.
+     * `is_first_try`, `explains_outage`: as in struct finding.
+     * `values`: see round_role.seen_parts. `untested`: see diagnosis_untested.
      * `has_symptom`: a finding has `is_symptom` */
     const struct val *seen;
     const char *brief, *full; /* its screens */
@@ -71,7 +74,7 @@ struct repair {
     const char *settling;     /* the layer whose wait the screen has named, or NULL */
     /* the results */
     struct val *runs;       /* a list of {runbook, cluster, inputs, run, exit} */
-    struct val *incomplete; /* layer → whether its last run has missed a postcondition */
+    struct val *incomplete; /* layer → whether its last run has missed a postcondition. See note_result */
     struct val *promoted;   /* cluster → the member that a round has made its primary */
     int status;
     bool has_done_all;      /* runs have ended, no outage is left, and no runbook repairs the remaining fault */
@@ -167,7 +170,7 @@ bool decisions_have_attested(const struct repair *r, const char *member);
 bool decisions_resolve(struct repair *r, struct app *c, const struct diagnosis *d);
 /* Ends the decisions whose members have rejoined, and vets the advice again with the other attestations. */
 void decisions_update(struct repair *r, struct app *c, struct diagnosis *d);
-/* Returns the machines of --attest that do not work in this layer, and have not rejoined it. */
+/* Returns the attested machines that do not work in this layer, and have not rejoined it. */
 const struct val *decisions_missing(const struct repair *r, const char *layer);
 /* Returns the members of --discard that have not rejoined this layer. */
 const struct val *decisions_discarded(const struct repair *r, const char *layer);

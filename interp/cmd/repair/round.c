@@ -3,6 +3,7 @@
 #include "plan/attest.h"
 #include "plan/discard.h"
 #include "plan/losses.h"
+#include "runbook/site/health.h"
 #include "session/locks/lock.h"
 #include "session/picture.h"
 #include "session/prepare/prepare.h"
@@ -31,6 +32,8 @@ struct round {
     const struct val *named; /* the fixes that the end of the run has named, or NULL */
     const char *message;     /* of this end */
     const char *waiver;      /* for --approve, after this end */
+    const struct plan *shown; /* while the person decides about the machines of this plan; otherwise NULL */
+    bool has_begun;           /* the last of these answers has also approved the plan */
     bool has_unmodelled;  /* a step of the plan has no effect in a rehearsal */
 };
 
@@ -59,15 +62,29 @@ static void reply_yes(void *ud) {
     k->done(k->ud, true, k->how);
 }
 
-/* Other discards are not kept, because a later question can show other data. */
+/* The option --attest answers for each system of the machine, so it cannot stand for a weaker promise. */
+static const char *option_word(const struct round *o, const struct question *q) {
+    struct arena *a = o->repair->arena;
+    const struct val *member = val_map_with(a, NULL, q->attest, val_null());
+    const bool is_weaker = q->allows_return && !attest_site_allows_return(o->app.site, member);
+    return is_weaker ? NULL : attest_names(a, o->app.site, member);
+}
+
 static void keep_decision(void *ud, bool yes, const char *how) {
     const struct reply *k = ud;
-    const struct decision d = {.member = k->q.attest, .is_typed = true, .is_for_untried = k->q.again != NULL,
-                               .allows_return = k->q.allows_return};
-    if (yes && k->q.attest && !k->q.disk)
-        decision_add(k->round->repair, d, k->round->task->layer);
+    struct round *o = k->round;
+    struct repair *r = o->repair;
+    const struct question *q = &k->q;
+    if (yes && q->attest && !q->disk)
+        decision_add(r, (struct decision){.word = option_word(o, q), .member = q->attest, .is_typed = true,
+                                          .is_for_untried = q->is_untried, .allows_return = q->allows_return}, o->task->layer);
     if (yes && k->covers_machine)
-        (void)decisions_discard_machine(k->round->repair, (struct decision){.member = k->q.discard, .is_typed = true});
+        (void)decisions_discard_machine(r, (struct decision){.member = q->discard, .is_typed = true});
+    else if (yes && q->discard)
+        decision_add(r, (struct decision){.member = q->discard, .layer = o->task->layer, .is_discard = true, .is_typed = true},
+                     o->task->layer);
+    r->has_named_site |= yes && q->word && !strcmp(how, "terminal");
+    o->has_begun = yes && q->begins && (q->attest || q->discard);
     k->done(k->ud, yes, yes && !strcmp(how, ANSWER_YES) ? ANSWER_REPAIR_APPROVED : how); /* the run has --approve as --yes */
 }
 
@@ -93,6 +110,13 @@ static bool is_one_of_several(const struct round *o, const char *member) {
     return !o->repair->app->opt.cluster && val_len(layers) > 1 && val_get(layers, o->task->layer);
 }
 
+/* Whether the plan needs no decision after this question, which is about all its discards or all its attestations. */
+static bool is_last_decision(const struct plan *p, const struct question *q) {
+    if (!p || val_len(p->attests_later) || val_len(p->disks))
+        return false;
+    return q->discard || (q->attest && !val_len(p->discards));
+}
+
 static void ask(struct asker *asker, const struct question *q, answer_fn *done, void *ud) {
     const struct round_asker *own = (struct round_asker *)asker;
     struct app *c = &own->round->app;
@@ -103,6 +127,10 @@ static void ask(struct asker *asker, const struct question *q, answer_fn *done, 
     if (k->covers_machine && !k->how)
         repair_say(r, LOOK_WARN, "ALL", arena_printf(c->arena, "Your answer counts for the data of %s on %s.",
                    names_text(c->arena, decisions_machine_layers(r, q->discard)), q->discard));
+    if (r->has_named_site) { /* the person knows the site, so one answer is enough for each further plan */
+        k->q.word = NULL;
+        k->q.begins |= is_last_decision(own->round->shown, q);
+    }
     if (own->round->has_plan_approval && !strcmp(q->path, "plan.changed")) {
         k->q.grade = GRADE_RISK;
         k->q.changed = true;
@@ -111,6 +139,10 @@ static void ask(struct asker *asker, const struct question *q, answer_fn *done, 
         loop_timer(c->loop, 0, reply_yes, k);
     else
         own->person->ask(own->person, &k->q, keep_decision, k);
+}
+
+static bool is_attested(const struct app *c, const char *member) {
+    return decisions_have_attested(round_of(c)->repair, member);
 }
 
 static struct asker *wrap_asker(struct app *c, struct asker *person) {
@@ -130,15 +162,14 @@ static int status_of_answer(struct app *c, const struct lock_waiting *w) {
 static struct question attestation_of(struct app *c, const struct plan *p, const char *member) {
     return (struct question){.path = "plan", .attest = member, .disk = val_get(p->disks, member) != NULL,
                              .allows_return = attest_allows_return(p->rb),
-                             .again = attest_second_question(c->arena, c->site, member, attest_allows_return(p->rb))};
+                             .is_untried = attest_untried(c->site, member)};
 }
 
 /* Returns the machines that are not attested yet, as keys. A precondition can need those of the advice. */
 static const struct val *list_unattested(struct app *c, const struct plan *p) {
     const struct val *advised = val_get(round_of(c)->task->way, "attest"), *all = plan_attests_all(c->arena, p);
     for (size_t i = 0; i < val_len(advised); i++) {
-        const char *word = val_cstr(val_at(advised, i)), *mark = strstr(word, attest_untried_mark);
-        const char *member = mark ? arena_strndup(c->arena, word, (size_t)(mark - word)) : word;
+        const char *member = attest_unmarked(c->arena, val_cstr(val_at(advised, i)));
         if (!val_get(all, member) && !names_has(val_get(c->run_val, "attested"), member))
             all = val_map_with(c->arena, all, member, val_null());
     }
@@ -164,7 +195,7 @@ static bool apply_decisions(struct app *c, struct prepared *p) {
         bool has_more = false;
         for (size_t i = 0; i < val_len(members); i++) {
             const struct question q = attestation_of(c, p->plan, members->map.pairs[i].key);
-            const char *word = arena_printf(c->arena, "%s%s", q.attest, q.again ? attest_untried_mark : "");
+            const char *word = arena_printf(c->arena, "%s%s", q.attest, q.is_untried ? attest_untried_mark : "");
             has_more |= decision_use(o->repair, o->task->layer, &q, NULL) && add_word(c, &c->opt.attest, word);
         }
         for (size_t i = 0; i < val_len(p->plan->discards); i++) {
@@ -183,11 +214,17 @@ static bool apply_decisions(struct app *c, struct prepared *p) {
 }
 
 static int ask_advised_attestations(struct app *c, struct prepared *p) {
-    const struct val *members = list_unattested(c, p->plan);
+    const struct val *all = list_unattested(c, p->plan);
+    struct val *members = val_map_new(c->arena);
+    struct asker *asker = asker_of(c);
+    for (size_t i = 0; i < val_len(all); i++)
+        if (val_is_null(all->map.pairs[i].val))
+            val_map_set(c->arena, members, all->map.pairs[i].key, val_null());
     for (size_t i = 0; i < val_len(members); i++) {
         struct question q = attestation_of(c, p->plan, members->map.pairs[i].key);
-        q.text = arena_printf(c->arena, "This repair treats %s as lost.", q.attest);
-        const int status = val_is_null(members->map.pairs[i].val) ? status_of_answer(c, question_put(c, asker_of(c), &q)) : 0;
+        q.text = arena_printf(c->arena, "This repair treats %s as lost.", names_text(c->arena, members));
+        q.missing = attest_names(c->arena, c->site, members);
+        const int status = status_of_answer(c, (i ? lock_ask : question_put)(c, asker, &q));
         if (status)
             return status;
     }
@@ -267,13 +304,21 @@ static bool suggest_decisions(struct app *c, const struct plan *p) {
     return true;
 }
 
+static void show_changed_plan(struct app *c, const struct prepared *p) {
+    round_of(c)->shown = p->plan;
+    round_of(c)->has_begun = false;
+    show_plan(c, p);
+}
+
 static int ask_person(struct app *c, struct prepared *p) {
     struct round *o = round_of(c);
-    const int status = attest_ask(c, o->task->runbook, p, asker_of(c), show_plan);
+    o->shown = p->plan;
+    const int status = attest_ask(c, o->task->runbook, p, asker_of(c), show_changed_plan);
+    o->shown = NULL;
     if (status || is_approved(c, p->plan))
         return status;
     o->role.how = "terminal";
-    const struct question q = {.path = o->task->runbook, .text = "Carry out this plan?"};
+    const struct question q = {.path = o->task->runbook, .text = "Carry out this plan?", .is_covered = o->has_begun};
     return status_of_answer(c, plan_approve(c, p->plan, asker_of(c), q));
 }
 
@@ -419,19 +464,28 @@ static enum round_end end_outdated(const struct round *o) {
     return ROUND_STOPPED;
 }
 
+/* The goal of a family's run can need a later round, as restored services need their data. The next look then judges
+ * this family. The postconditions of a cluster can test more than its findings, so they count until its own next round. */
+static void note_result(struct repair *r, const char *layer, int status, bool is_incomplete) {
+    for (size_t i = 0; !status && i < val_len(r->incomplete); i++)
+        if (!site_layer(r->app->site, r->incomplete->map.pairs[i].key))
+            val_map_set(r->arena, r->incomplete, r->incomplete->map.pairs[i].key, val_bool(r->arena, false));
+    val_map_set(r->arena, r->incomplete, layer, val_bool(r->arena, is_incomplete));
+}
+
 static enum round_end end_round(const struct round *o, int status, bool is_interrupted) {
     struct repair *r = o->repair;
     const struct task_of_round *task = o->task;
     /* Another fault can be the reason for a false postcondition. */
     const bool is_incomplete = status == EXIT_POSTCONDITION && o->is_complete;
     const bool is_outdated = status == EXIT_MOVED && o->role.outdated.why;
-    val_map_set(r->arena, r->incomplete, task->layer, val_bool(r->arena, is_incomplete));
+    note_result(r, task->layer, status, is_incomplete);
     const bool is_over = !status || (is_incomplete && (!task->way || !val_len(o->named)));
     if (is_over && o->role.approval)
         map_put(r->spent, o->role.approval, r);
     val_map_set(r->arena, r->finished, task->runbook, val_bool(r->arena, is_over));
     for (struct decision *d = r->decisions; is_over && d < r->decisions + r->ndecisions; d++)
-        d->is_spent |= d->used_in && d->used_in == val_len(r->runs);
+        d->is_spent |= d->is_discard && d->used_in && d->used_in == val_len(r->runs);
     if (!status || is_incomplete)
         repair_spend_inputs(r, task);
     if (is_interrupted && (!status || is_incomplete || is_outdated)) {
@@ -458,7 +512,7 @@ enum round_end repair_run_round(struct repair *r, const struct task_of_round *ta
     struct round o = {.role = {.inputs = task->inputs, .how = is_approved ? "--approve" : ANSWER_YES, .screen = &o.screen,
                                .approval = task->approval, .fault = task->run ? NULL : val_get(r->seen, "watch"),
                                .seen_parts = val_get(r->seen, "values"), .outdated = task->outdated,
-                               .has_yes = task->is_agreed, .agree = agree, .wrap_asker = wrap_asker},
+                               .has_yes = task->is_agreed, .agree = agree, .wrap_asker = wrap_asker, .is_attested = is_attested},
                       .screen = {.event = watch_run}, .repair = r, .task = task, .harmless = val_map_new(a)};
     struct app *c = &o.app;
     struct val *run = describe_task(a, task);

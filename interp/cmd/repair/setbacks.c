@@ -13,6 +13,13 @@ static bool is_local(const struct repair *r) {
     return layer && (layer->is_health_entry || val_get(val_get(repair, "inputs"), "node"));
 }
 
+/* The repair of a cause must not keep that of the outage from running, if it fails or if --approve names only other runbooks. */
+static bool is_only_cheaper(const struct repair *r, bool has_failed) {
+    const char *runbook = val_get_str(val_at(val_get(r->seen, "repairs"), 0), "runbook", "");
+    const bool has_other_choice = r->app->opt.approve_runbooks.n && !repair_chooses(r, runbook);
+    return val_get_bool(r->seen, "explains_outage", false) && (has_failed || has_other_choice);
+}
+
 const struct val *setback_fixes(struct repair *r, const struct task_of_round *task, const struct val *named) {
     struct val *fixes = val_list_new(r->arena);
     for (size_t i = 0; i < val_len(named); i++) {
@@ -29,7 +36,7 @@ bool setback_add(struct repair *r, const struct val *fixes, const char *message,
     const bool has_failed = r->status == EXIT_STEP || r->status == EXIT_REFUSED || r->status == EXIT_POSTCONDITION;
     const bool can_approve_other = (opt->yes || opt->approve_runbooks.n) && !repair_has_person() && !r->has_returned;
     const bool is_postponed = r->status == EXIT_APPROVAL && !has_run && can_approve_other;
-    const bool lets_others_pass = is_local(r) && val_get_bool(r->seen, "has_other", false);
+    const bool lets_others_pass = (is_local(r) || is_only_cheaper(r, has_failed)) && val_get_bool(r->seen, "has_other", false);
     if (!(has_failed && val_len(fixes)) && !((has_failed || is_postponed) && lets_others_pass))
         return false;
     struct val *entry = val_map_new(a);

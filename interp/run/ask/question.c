@@ -68,9 +68,9 @@ static void ask(struct live *l, struct val *d, const char *text, const struct va
     struct asking *q = arena_new_of(x->arena, struct asking);
     *q = (struct asking){.live = l, .q = {.path = l->item->path, .text = arena_strdup(x->arena, text),
                                           .attest = attest ? arena_strdup(x->arena, attest) : NULL,
-                                          .missing = attest ? attest_names(x->arena, site, alike) : NULL, .site = site,
+                                          .missing = attest ? attest_names(x->arena, site, alike) : NULL,
                                           .disk = attest && attest_is_used(with, attest), .allows_return = allows_return,
-                                          .again = attest ? attest_second_question(x->arena, site, attest, allows_return) : NULL,
+                                          .is_untried = attest && attest_untried(site, attest),
                                           .word = word, .fact = fact,
                                           .action = fact, .repeats = fact && !left_behind(x, l->item->fan),
                                           .changed = l->item->approval && !is_recorded_as(with, l->item->approval)}};

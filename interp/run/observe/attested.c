@@ -31,6 +31,8 @@ static void note_label(void *ud, const struct member_names *m) {
         labels->newest = val_list_new(x->arena);
     labels->observation = x->observations;
     add_once(x->arena, labels->all, m->label);
+    if (m->alias)
+        add_once(x->arena, labels->all, m->alias);
     add_once(x->arena, labels->newest, m->label);
 }
 

@@ -6,7 +6,7 @@
 enum { patience_s = 15 };
 static const int64_t look_every_ms = 1000;
 
-/* Whether a postcondition that reads the state is false. No other postcondition can become true without a step. */
+/* Whether a postcondition that reads the state, and is not `lasting`, is false. No other one can become true without a step. */
 static bool can_become_true(struct live *l) {
     struct exec *x = l->x;
     const struct runbook *rb = l->item->rb;
@@ -18,7 +18,7 @@ static bool can_become_true(struct live *l) {
     for (size_t i = 0; i < n; i++) {
         struct map *parts = map_new(x->scratch);
         parts_of_expr(x->spec->ld, rb, rb->post[i].expr, parts);
-        if (!post[i].held && (map_count(parts) || rb->post[i].capability))
+        if (!post[i].held && !rb->post[i].is_lasting && (map_count(parts) || rb->post[i].capability))
             return true;
     }
     return false;

@@ -5,6 +5,7 @@
 #include "runbook/site/clusters.h"
 #include "session/drilled.h"
 #include "session/locks/lock_needs.h"
+#include "session/round.h"
 #include "ui/terminal/out.h"
 #include "value/suggest.h"
 
@@ -268,6 +269,10 @@ static bool minority(struct app *c, const struct quorum_lock *k, bool resume, st
         is_expected &= answers[i].seen != LOCK_SILENT || val_get(c->approved_silent, answers[i].node);
     if (is_expected) {
         w->how = ANSWER_WITH_PLAN;
+        return true;
+    }
+    if (round_has_attested(c, silent_of(c, answers, n))) {
+        w->how = "the attestation of the silent machines";
         return true;
     }
     struct buf b = BUF_INIT;

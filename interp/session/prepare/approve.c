@@ -3,6 +3,7 @@
 
 #include "plan/losses.h"
 #include "plan/wording/wording.h"
+#include "session/round.h"
 #include "steps/rules.h"
 #include "ui/findings_screen.h"
 #include "ui/plan/screen.h"
@@ -70,14 +71,19 @@ const struct lock_waiting *plan_approve(struct app *c, const struct plan *p, str
     }
     const char *permanent = describe_permanent(a, p);
     const struct val *silent = lock_expect_minority(c, p->rb);
-    if (silent)
+    const bool lacks_lock = silent && !round_has_attested(c, silent);
+    if (lacks_lock)
         q.text = arena_printf(a, "quorate cannot lock a majority of the machines, because it cannot reach %s. Make sure that no "
                                  "other operator repairs this cluster. %s", names_text(a, silent), q.text);
     if (permanent)
         q.text = arena_printf(a, "%s It permanently destroys %s.", q.text, permanent);
     q.word = permanent ? c->site->name : NULL;
     q.begins = true;
-    const struct lock_waiting *w = question_put(c, asker, &q);
+    static const struct lock_waiting given = {.yes = true, .how = "terminal"};
+    const struct lock_waiting *w = q.is_covered && !lacks_lock ? &given : NULL;
+    q.is_covered = false;
+    if (!w)
+        w = question_put(c, asker, &q);
     if (w->yes && !strcmp(w->how, "terminal")) {
         c->approved = p;
         c->approved_silent = silent;

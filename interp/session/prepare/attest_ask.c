@@ -21,9 +21,9 @@ static struct question question_for(struct app *c, const struct plan *p, const s
             val_map_set(a, alike, other->key, other->val);
     }
     return (struct question){.path = "plan", .text = attest_text(a, c->site, member->key, member->val), .attest = member->key,
-                             .missing = attest_names(a, c->site, alike), .site = c->site, .disk = disk,
+                             .missing = attest_names(a, c->site, alike), .disk = disk,
                              .allows_return = attest_allows_return(p->rb),
-                             .again = attest_second_question(a, c->site, member->key, attest_allows_return(p->rb))};
+                             .is_untried = attest_untried(c->site, member->key)};
 }
 
 /* Adds the attested machines to the option --attest. Returns 0 or the exit status. */

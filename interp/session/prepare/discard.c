@@ -34,7 +34,7 @@ int discard_ask(struct app *c, const char *word, const struct plan *p, struct as
     for (size_t i = 0; i < val_len(p->discards); i++) {
         struct question *q = arena_new_of(c->arena, struct question);
         *q = (struct question){.path = "plan", .text = discards_text(c->arena, p->discards, i),
-                               .discard = p->discards->map.pairs[i].key};
+                               .discard = p->discards->map.pairs[i].key, .missing = discards_word(c->arena, p->discards)};
         const struct lock_waiting *w = lock_ask(c, asker, q);
         if (c->interrupted)
             return interrupted_before(c);

@@ -7,6 +7,7 @@
 #include "session/prepare/prepare.h"
 #include "session/round.h"
 #include "session/saved/saved.h"
+#include "ui/plan/screen_rows.h"
 #include "ui/terminal/out.h"
 
 #include <string.h>
@@ -116,22 +117,6 @@ static int approve(struct app *c, const char *word, const struct prepared *then,
     return 0;
 }
 
-/* Returns 0 if the run can use the new plan, or else the exit status. */
-static int check_new_plan(struct app *c, const char *word, const struct prepared *then, const struct prepared *now, struct execution *e, bool *ret_waited) {
-    struct buf facts = BUF_INIT;
-    buf_adds(&facts, "quorate: the cluster has changed during planning, so quorate has planned again\n");
-    const bool differ = plans_compare(c, then, now, &facts).n > 0;
-    if (differ && !c->saved)
-        lock_say(&facts);
-    buf_done(&facts);
-    if (differ && c->saved)
-        return saved_moved_since(c, then, now);
-    if (!attest_observed(c, now->rb, now->state))
-        return EXIT_INVALID;
-    const int status = check_runnable(c, now->plan, word);
-    return status || !differ ? status : approve(c, word, then, now, e, ret_waited);
-}
-
 /* ---- values that change by themselves ---- */
 
 /* Whether the plan says of each different step, or of a step around it, that the run reads its values again. */
@@ -209,6 +194,46 @@ static bool keep_shown_readings(struct app *c, const struct prepared *then, stru
     prepared_free(now);
     *now = shown;
     return true;
+}
+
+/* ---- the new plan ---- */
+
+static const char *render_steps(struct app *c, const struct plan *p) {
+    struct buf b = BUF_INIT;
+    plan_rows_print(c->arena, plan_tree_make(c->arena, p, c->opt.verbose ? TREE_VERBOSE : TREE_BRIEF), true,
+                    style_for(stderr, c->opt.color), &b);
+    const char *text = arena_strndup(c->arena, b.len ? b.data : "", b.len);
+    buf_done(&b);
+    return text;
+}
+
+/* Whether only such values differ as the screen does not show, and as no loss gets. A second question would equal the first. */
+static bool is_same_for_person(struct app *c, const struct plan *then, const struct plan *now, struct differences all) {
+    struct buf risks = BUF_INIT;
+    list_new_risks(c->arena, then, now, all, &risks);
+    bool is_same = !risks.len && !now->refused && !can_reach_loss_unseen(c->arena, then, now, all);
+    buf_done(&risks);
+    for (size_t i = 0; i < all.n; i++)
+        is_same &= all.items[i].kind == DIFFERS_VALUE;
+    return is_same && !strcmp(render_steps(c, then), render_steps(c, now));
+}
+
+/* Returns 0 if the run can use the new plan, or else the exit status. */
+static int check_new_plan(struct app *c, const char *word, const struct prepared *then, const struct prepared *now,
+                          struct execution *e, bool *ret_waited) {
+    struct buf facts = BUF_INIT;
+    buf_adds(&facts, "quorate: the cluster has changed during planning, so quorate has planned again\n");
+    const struct differences all = plans_compare(c, then, now, &facts);
+    const bool differ = all.n && (c->saved || !is_same_for_person(c, then->plan, now->plan, all));
+    if (differ && !c->saved)
+        lock_say(&facts);
+    buf_done(&facts);
+    if (differ && c->saved)
+        return saved_moved_since(c, then, now);
+    if (!attest_observed(c, now->rb, now->state))
+        return EXIT_INVALID;
+    const int status = check_runnable(c, now->plan, word);
+    return status || !differ ? status : approve(c, word, then, now, e, ret_waited);
 }
 
 int replan(struct app *c, const char *word, struct prepared *p, struct execution *e) {

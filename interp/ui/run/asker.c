@@ -29,9 +29,9 @@ struct ui_asker {
     struct asking *first; /* queue of questions for the terminal. Only the first question can be open */
     uint64_t pause;       /* the timer between an answer and the next question, or 0 */
     const char *answered; /* the path of the last answered question, or NULL */
-    /* offered: the machines in the last question about attestations. named: the names that the user typed. Both are NULL before the first question about
-     * attestations */
+    /* The last question about machines, and the answer. One answer serves the questions about all machines that it has offered */
     const char *offered, *named;
+    bool were_discards;
 };
 
 struct asking {
@@ -39,7 +39,6 @@ struct asking {
     struct ui_asker *ui;
     struct question q;
     struct loop_fd *watch; /* waits for a line from the terminal; NULL: the question is not open */
-    bool second;           /* the user has confirmed q.text, so q.again is the next question */
     unsigned mistakes;     /* the number of wrong answers */
     answer_fn *done;
     void *ud;
@@ -48,8 +47,7 @@ struct asking {
 static void at_once_no(void *ud) {
     struct asking *k = ud;
     const char *who = k->q.missing ? k->q.missing : k->q.attest;
-    const size_t len = who ? strlen(who) : 0, one = k->q.attest ? strlen(k->q.attest) : 0;
-    const bool several = len != one && !(k->q.again && len == 2 * one + 1);
+    const bool several = who && strchr(who, ',');
     k->done(k->ud, false,
             k->q.discard ? arena_printf(k->ui->arena, ANSWER_NOBODY ". Add --discard %s only if you accept the loss of this data",
                                         k->q.undiscarded ? k->q.undiscarded : k->q.discard)
@@ -118,42 +116,46 @@ static void stop_echo(void) {
     is_echo_off = !tcsetattr(STDIN_FILENO, TCSANOW, &quiet);
 }
 
-/* ---- attestations: the user types the names of the machines, because a user could type "yes" without reading the question ---- */
+/* ---- machines: the user types their names, because a user could type "yes" without reading the question ---- */
 
-struct words {
-    const char *rest; /* or NULL */
-    char word[512];
-};
+static const char *machine_of(const struct question *q) {
+    return q->attest ? q->attest : q->discard;
+}
 
-static bool take_word(struct words *w) {
+static const char *offer_of(const struct question *q) {
+    return q->missing ? q->missing : machine_of(q);
+}
+
+/* line: an answer, or the value of an option. */
+static const struct val *split_names(struct arena *a, const char *line) {
     static const char separators[] = ", \t\r\n";
-    const char *s = w->rest ? w->rest + strspn(w->rest, separators) : "";
-    w->rest = s + strcspn(s, separators);
-    snprintf(w->word, sizeof w->word, "%.*s", (int)(w->rest - s), s);
-    return *s;
+    struct val *names = val_list_new(a);
+    for (const char *s = line ? line : ""; *(s += strspn(s, separators)); s += strcspn(s, separators))
+        val_list_add(a, names, val_str(a, attest_unmarked(a, arena_strndup(a, s, strcspn(s, separators)))));
+    return names;
 }
 
-static size_t times_named(const char *names, const char *name) {
-    size_t n = 0;
-    for (struct words w = {.rest = names}; take_word(&w);)
-        n += attest_same_name(w.word, name);
-    return n;
+static bool is_named(struct arena *a, const char *line, const char *machine) {
+    const struct val *names = split_names(a, line);
+    for (size_t i = 0; i < val_len(names); i++)
+        if (attest_same_name(val_cstr(val_at(names, i)), machine))
+            return true;
+    return false;
 }
+
+static const char not_named[] = "denied on the terminal: the answer did not contain the name of the machine";
 
 static void at_once_named(void *ud) {
     struct asking *k = ud;
-    const size_t times = times_named(k->ui->named, k->q.attest);
-    k->done(k->ud, times > 0, times > 1 ? "terminal, asked twice" : times ? "terminal" : "denied on the terminal: the answer did not contain the name of the machine");
+    const bool yes = is_named(k->ui->arena, k->ui->named, machine_of(&k->q));
+    k->done(k->ud, yes, yes ? "terminal" : not_named);
     free(k);
 }
 
-/* Whether an earlier question about several machines has already covered this machine. If quorate never tried to reach a machine, the user must type its name
- * twice. */
+/* Whether the last question has offered this machine, too. */
 static bool was_answered(const struct asking *k) {
     const struct ui_asker *ui = k->ui;
-    if (!k->q.attest || !times_named(ui->offered, k->q.attest))
-        return false;
-    return !k->q.again || times_named(ui->named, k->q.attest) != 1;
+    return k->q.missing && ui->were_discards == !k->q.attest && is_named(ui->arena, ui->offered, machine_of(&k->q));
 }
 
 static void put_first(void *ud) {
@@ -164,14 +166,10 @@ static void put_first(void *ud) {
         ui->first = k->next;
         loop_timer(ui->loop, 0, at_once_named, k);
     }
-    struct asking *k = ui->first;
-    if (!k) {
+    if (ui->first)
+        put_question(ui->first);
+    else
         dialog_on_withdraw(NULL, NULL);
-        return;
-    }
-    /* if the user has named the machine once, quorate asks only the second question */
-    k->second = k->q.again && times_named(ui->offered, k->q.attest);
-    put_question(k);
 }
 
 static void at_once_unasked(void *ud) {
@@ -224,61 +222,52 @@ static void withdraw(void *ud, const struct run *r) {
         put_next(ui, false);
 }
 
-/* Appends each name once: "node2, node3" for "node2,node3,node3". */
-static void add_once(struct buf *b, const char *names) {
-    for (struct words w = {.rest = names}; take_word(&w);)
-        if (!times_named(b->data, w.word))
-            buf_printf(b, "%s%s", b->len ? ", " : "", w.word);
-}
-
-static void add_prompt(const struct asking *k, struct buf *b) {
-    struct buf names = BUF_INIT;
-    add_once(&names, k->second || !k->q.missing ? k->q.attest : k->q.missing);
-    const char *otherwise = k->q.is_optional ? "or press Enter to decide during the run" : "or press Enter to stop";
-    if (k->second)
-        buf_printf(b, "Type %s again to continue, %s: ", names.data, otherwise);
-    else if (k->q.disk)
-        buf_printf(b, "Is it certain that nothing needs the old data of %s?\nIf so, type its name, %s: ", names.data, otherwise);
-    else if (k->q.allows_return)
-        buf_printf(b, "Is it certain that %s?\nIf so, type %s, %s: ", attest_promise(k->ui->arena, names.data, true),
-                   strchr(names.data, ',') ? "their names" : "its name", otherwise);
-    else if (strchr(names.data, ','))
-        buf_printf(b, "Which of %s can never start again with their old disks?\nType their names, %s: ", names.data, otherwise);
+/* The prompt shows the answer that names all machines. */
+static void add_machine_prompt(struct arena *a, const struct question *q, struct buf *b) {
+    const struct val *names = split_names(a, offer_of(q));
+    const bool are_several = val_len(names) > 1;
+    const char *all = val_cstr(val_at(names, 0));
+    for (size_t i = 1; i < val_len(names); i++)
+        all = arena_printf(a, "%s, %s", all, val_cstr(val_at(names, i)));
+    if (q->discard)
+        buf_printf(b, "Do you give up the data that only %s %s?", all, are_several ? "have" : "has");
+    else if (q->disk)
+        buf_printf(b, "Is it certain that nothing needs the old data of %s?", all);
+    else if (q->allows_return)
+        buf_printf(b, "Is it certain that %s?", attest_promise(a, all, true));
     else
-        buf_printf(b, "Is it certain that %s can never start again with its old disk?\nIf so, type its name, %s: ", names.data,
-                   otherwise);
-    buf_done(&names);
+        buf_printf(b, "Is it certain that %s can never start again with %s?", all,
+                   are_several ? "their old disks" : "its old disk");
+    if (q->attest && strstr(offer_of(q), attest_untried_mark))
+        buf_printf(b, "\nquorate has never tried to reach %s.", are_several ? "one or more of them" : "it");
+    buf_printf(b, "\nIf so, type %s%s, or press Enter to %s: ", all, q->begins ? " to begin" : "",
+               q->is_optional ? "decide during the run" : "stop");
 }
 
-static bool is_yes(const struct asking *k, const char *line) {
-    if (k->q.prompt)
-        return *line;
-    if (k->q.discard)
-        return times_named(line, k->q.discard) > 0;
-    return k->q.attest ? times_named(line, k->q.attest) > 0 : !strcmp(line, k->q.word ? k->q.word : "yes");
-}
+enum verdict {
+    VERDICT_STOP,
+    VERDICT_MISTAKE,
+    VERDICT_YES,
+    VERDICT_OTHERS, /* the line names only other machines of the question */
+};
 
-/* Whether each word of the line is among the names, or names a node of the site. */
-static bool has_only_names(const char *line, const char *names, const struct site *site) {
-    for (struct words w = {.rest = line}; take_word(&w);) {
-        bool is_name = times_named(names, w.word) > 0;
-        for (size_t i = 0; site && i < site->nnodes && !is_name; i++)
-            is_name = attest_same_name(w.word, site->nodes[i].name);
-        if (!is_name)
-            return false;
-    }
-    return true;
-}
-
-/* Whether the line is neither an answer nor a wish to stop. An answer can leave out machines. It has no other word, because
- * "node2, but not node3" names both. */
-static bool is_mistake(const struct asking *k, const char *line) {
-    if (k->q.prompt || !*line || !strcasecmp(line, "no") || !strcasecmp(line, "n"))
-        return false;
-    const char *names = k->q.discard ? k->q.discard : k->q.missing ? k->q.missing : k->q.attest;
-    if (names && !has_only_names(line, names, k->q.site))
-        return true;
-    return !is_yes(k, line) && !(k->q.missing && !k->second && has_only_names(line, names, NULL));
+/* An answer can leave out machines. It has no other word, because "node2, but not node3" names both. */
+static enum verdict judge(struct arena *a, const struct question *q, const char *line) {
+    if (!*line)
+        return VERDICT_STOP;
+    if (q->prompt)
+        return VERDICT_YES;
+    if (!machine_of(q) && !strcmp(line, q->word ? q->word : "yes"))
+        return VERDICT_YES;
+    if (!strcasecmp(line, "no") || !strcasecmp(line, "n"))
+        return VERDICT_STOP;
+    if (!machine_of(q))
+        return VERDICT_MISTAKE;
+    const struct val *names = split_names(a, line);
+    for (size_t i = 0; i < val_len(names); i++)
+        if (!is_named(a, offer_of(q), val_cstr(val_at(names, i))))
+            return VERDICT_MISTAKE;
+    return is_named(a, line, machine_of(q)) ? VERDICT_YES : VERDICT_OTHERS;
 }
 
 /* Called when a line of input is available on the terminal. The loop keeps running while the user types, so an interrupt can end the question. */
@@ -296,37 +285,29 @@ static void on_line(void *ud, unsigned events) {
     line[n > 0 ? n : 0] = 0;
     line[strcspn(line, "\r\n")] = 0;
     enum { most_mistakes = 4 }; /* a program such as yes(1) never gives another answer */
-    if (is_mistake(k, line) && k->mistakes++ < most_mistakes) {
+    const enum verdict verdict = judge(ui->arena, &k->q, line);
+    if (verdict == VERDICT_MISTAKE && k->mistakes++ < most_mistakes) {
         out_adds(stderr, "This is not one of the answers.\n");
         put_question(k);
         return;
     }
-    if (is_mistake(k, line))
-        *line = 0;
-    const bool yes = n > 0 && is_yes(k, line), no = k->q.fact && n > 0 && !strcmp(line, "no");
-    if (k->q.attest && !k->second) {
-        ui->offered = k->q.missing ? k->q.missing : k->q.attest;
-        ui->named = arena_strdup(ui->arena, line);
-        k->second = k->q.again && times_named(line, k->q.attest) > 1;
-    }
-    if (yes && k->q.again && !k->second) {
-        k->second = true;
-        k->mistakes = 0;
-        put_question(k);
-        return;
+    const bool yes = verdict == VERDICT_YES, no = k->q.fact && !strcmp(line, "no");
+    if (machine_of(&k->q)) {
+        ui->offered = offer_of(&k->q);
+        ui->named = yes || verdict == VERDICT_OTHERS ? arena_strdup(ui->arena, line) : NULL;
+        ui->were_discards = !k->q.attest;
     }
     ui->first = k->next;
     ui->answered = k->q.path ? arena_strdup(ui->arena, k->q.path) : NULL;
-    /* the answer about one machine can name others, whose questions are waiting */
-    const bool is_stop = !yes && !(no && k->q.action) && !(k->q.attest && *line);
+    const bool is_stop = !yes && !(no && k->q.action) && verdict != VERDICT_OTHERS;
     k->done(k->ud, yes,
-            yes           ? k->q.prompt ? line : k->second ? "terminal, asked twice" : "terminal"
+            yes           ? k->q.prompt ? line : "terminal"
             : no          ? ANSWER_NO
             : n <= 0      ? "the terminal was closed"
             : k->q.prompt ? "the answer was empty"
             : k->q.word   ? "denied on the terminal: the answer was not the name of the site"
             : k->q.fact   ? "the answer was neither yes nor no"
-            : k->q.attest || k->q.discard ? "denied on the terminal: the answer did not contain the name of the machine"
+            : machine_of(&k->q) ? not_named
                           : "denied on the terminal");
     explicit_bzero(line, sizeof line);
     free(k);
@@ -335,16 +316,13 @@ static void on_line(void *ud, unsigned events) {
 
 /* If standard output is a terminal, the text of the first question comes from the screen or from the caller. */
 static void put_question(struct asking *k) {
-    const char *text = k->second ? k->q.again : k->q.text;
     struct buf b = BUF_INIT, lines = BUF_INIT;
-    if (text && !k->mistakes && (k->second || !isatty(STDOUT_FILENO))) {
-        dialog_add_text(&lines, text, 2);
+    if (k->q.text && !k->mistakes && !isatty(STDOUT_FILENO)) {
+        dialog_add_text(&lines, k->q.text, 2);
         buf_addc(&lines, '\n');
     }
-    if (k->q.attest) {
-        add_prompt(k, &b);
-    } else if (k->q.discard) {
-        buf_printf(&b, "Do you give up the data that only %s has?\nIf so, type its name, or press Enter to stop: ", k->q.discard);
+    if (machine_of(&k->q)) {
+        add_machine_prompt(k->ui->arena, &k->q, &b);
     } else if (k->q.word) {
         if (!k->q.begins)
             buf_printf(&b, "%s: this step cannot be undone.\n", k->q.path);

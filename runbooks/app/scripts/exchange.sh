@@ -4,6 +4,7 @@
 set -e
 . ./lib/machine.sh # include
 . ./lib/listing.sh # include
+. ./lib/intruders.sh # include
 
 # app.finish reads the file.
 name_copy() { printf '%s\n' "$*" | tee -a copies; }
@@ -134,10 +135,10 @@ create_links() {
 enter_work
 switch=$home/switch started=$(date +%s)
 [ -d "$switch" ] || { [ "${REVERTS-}" ] && exit; fail "The folder $switch is gone. Start this runbook again"; }
-containers=$(list_containers)
-if [ -e "$switch/rows" ] || [ -z "${REVERTS-}" ]; then
-  states=$(echo "$containers" | xargs -r docker container inspect -f '{{.State.Running}}')
-  case $states in *true*) fail "A container of $APP has started during the restore. Stop it" ;; esac
+if [ "${REVERTS-}" ] && [ ! -e "$switch/rows" ]; then exit 0; fi
+starts=$(list_starts)
+if [ "${REVERTS-}" ] || [ -e staged ]; then
+  case $starts in *true*) fail "A container of $APP has started during the restore. Stop it" ;; esac
 fi
 if [ -e "$switch/rows" ] && { [ "${REVERTS-}" ] || [ -e staged ]; }; then
   each_folder revert
@@ -146,10 +147,12 @@ fi
 [ -z "${REVERTS-}" ] || exit 0
 if [ -e staged ]; then
   rm -f fetched # the tree shares its files with production from here on
-  rm -f copies "$switch"/kept-* "$switch"/cleared-* "$switch"/compared-*
+  printf '%s\n' "$starts" >"$switch/starts"
+  rm -f copies "$switch/created" "$switch"/kept-* "$switch"/cleared-* "$switch"/compared-*
   sync -f .
   mv staged "$switch/rows"
   sync -f .
 fi
+refuse_intruders
 each_folder exchange
 create_links

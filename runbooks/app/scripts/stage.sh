@@ -27,6 +27,8 @@ stage() {
   create_parents "$target"
   [ "$(read_disk "$target")" = "$(read_disk "${target%/*}/")" ] && ! mountpoint -q "$target" || base=$target/
   kept=$base.quorate-before-$RUN
+  # app.stop deletes a blocked volume with its folder.
+  if [ "$volume" != - ] && [ "$(docker volume inspect -f '{{index .Options "device"}}' "$volume")" ]; then base=$home/$volume; fi
   if [ "$volume" != - ] && [ "$(read_disk "$target")" = "$(read_disk "$root/volumes")" ]; then
     volume=$volume.before-$RUN kept=$root/volumes/$volume/_data
   else

@@ -76,6 +76,7 @@ print_path() {
     case $facts in *'No such file'*) facts=missing ;; *) facts=unreadable ;; esac
   fi
   print_row path "$1" "$(realpath -m "$1")" "$facts"
+  [ -z "$node_id" ] || [ -z "$(find -H "$1" -maxdepth 0 -type d -empty 2>/dev/null)" ] || print_row hollow "$(realpath -m "$1")"
 }
 
 # Prints the folder that each running container really has at a writable bind mount. A deleted folder has no links.
@@ -120,6 +121,8 @@ print_all() {
     q_list_mounted | grep -F "$point/" | sed "s/^/disk$tab/"
   done
   [ ! -e "$home/switch" ] || print_row restoring "$(cat "$home/switch/manager" 2>/dev/null)"
+  # Containers that run on half-exchanged data are not the application.
+  if [ -e "$home/switch/rows" ] && [ ! -e "$home/switch/created" ]; then print_row exchanging; fi
   print_row swarm "$swarm_state" "$managers" "$(sed -n 's/^btime //p' /proc/stat)"
   print_other_projects
   print_removed

@@ -1,5 +1,14 @@
 local machine, project, services = library "app/machine", library "app/project", library "app/services"
-local startup, text = library "app/startup", library "common/text"
+local nodes, startup, text = library "app/nodes", library "app/startup", library "common/text"
+
+-- Arguments: HOME PROJECT. From now on, a running container is the restored application.
+local begin_script = library "app/intruders.sh" .. [[
+switch=$1/switch APP=$2
+[ -e "$switch/rows" ] && [ ! -e "$switch/created" ] || exit 0
+refuse_intruders
+: >"$switch/created"
+sync "$switch"
+]]
 
 -- Settings are small files near the top of their folders.
 local search_script = [[
@@ -64,6 +73,7 @@ return action(machine.declare {
   outputs = { kept = "what differs from the backup" },
   run = function(ctx, with, m)
     local record = m:read_whole()
+    m:each(function(own) own:run_script(begin_script, own.home, m.job.project) end)
     local notes, lacks = (record.stack and services.create or project.create_containers)(m, record)
     local former = m:read_json(m.former_file)
     local stopped = list_left_stopped(record, former)
@@ -79,7 +89,7 @@ return action(machine.declare {
     local has_way_back = any(former.containers, lib.is_up) and not has_failed_test(m)
     if problem and (has_way_back or not any(m:list_all(), lib.is_up)) then ctx.fail(problem) end
     if not problem then ctx.progress(startup.describe(awaited, with.job.checks)) end
-    if record.stack then notes = concat(notes, library "app/nodes".strip_former_labels(m)) end
+    if record.stack then notes = concat(notes, nodes.strip_former_labels(m), nodes.remove_guards(m)) end
     notes[#notes + 1] = stopped[1] and "These services stay stopped, as in the backup: " .. table.concat(stopped, ", ") ..
       ". app/start starts them."
     for _, address in ipairs(list_old_addresses(m)) do notes[#notes + 1] = find_old_address(m, record, address) end

@@ -1,6 +1,6 @@
 local machine, obstacles, stack = library "app/machine", library "app/obstacles", library "app/stack"
 local decision, images, text = library "app/decision", library "app/images", library "common/text"
-local lib, nodes = library "app", library "app/nodes"
+local lib, nodes, volumes = library "app", library "app/nodes", library "app/volumes"
 
 local network_settings = { "Driver", "IPAM", "Options", "Labels", "Internal", "Attachable", "EnableIPv6", "EnableIPv4" }
 
@@ -47,12 +47,7 @@ end
 -- → { notes, doubt }
 local function prepare_machine(m, had_data, duplicates)
   local record = m:read_record()
-  for name, volume in pairs(record.volumes) do
-    if not m:get("/volumes/" .. name) then
-      m:post("/volumes/create", { Name = name, Driver = volume.Driver, DriverOpts = volume.Options, Labels = volume.Labels },
-             "create the volume " .. name)
-    end
-  end
+  volumes.create_missing(m, record)
   local layout = copy(record.layout)
   layout.places = filter(layout.places, function(place) return not contains(duplicates, place.target) end)
   local difference, lacks = decision.make(m, layout)

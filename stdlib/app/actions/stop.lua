@@ -51,7 +51,8 @@ end
 local function stop_containers(m, former, only_restored)
   local ids = map(former.containers, "Id")
   local containers = startup.order(filter(m:list(), function(container)
-    return not lib.label(container, "swarm.task.id") and not (only_restored and contains(ids, container.Id))
+    local is_spared = only_restored and contains(ids, container.Id) and not lib.is_former(container)
+    return not lib.label(container, "swarm.task.id") and not is_spared
   end))
   if containers[1] then m:docker("update", "--restart=no", map(containers, "Id")) end
   for i = #containers, 1, -1 do
@@ -76,5 +77,6 @@ return action(machine.declare {
     local is_removed = with.only_restored and not stack.list_services(m)[1]
     if m.info.Swarm.ControlAvailable then remove_services(m, is_removed and map(former.containers, "Id") or list{}) end
     stop_containers(m, former, with.only_restored)
+    if m.info.Swarm.ControlAvailable and not with.only_restored then m:each(library "app/volumes".replace_blocked) end
   end,
 })

@@ -1,39 +1,54 @@
--- A *blocked* volume lacks its folder `_data`. The engine rejects each task that mounts it, so no service starts empty. Docker
--- does not document this; it was seen on Docker Engine 20.10.24, 26.1.5 and 28.5.2. A restore creates the folder.
+-- A *blocked* volume is a bind mount of a path that does not exist. The engine rejects each task that mounts it, so no service
+-- starts empty (seen on Docker Engine 20.10.24, 28.5.2 and 29.10.2). A restore replaces the volume.
+--
+-- `request(method, path, body)` asks one engine, and returns its answer, or nil, the message and the status.
 
 local lib, text = library "app", library "common/text"
 local local_data, placement = library "swarm/local_data", library "swarm/placement"
 local blocks = {}
 
--- Arguments: STACK VOLUME… Prints the volumes that were missing.
-local create_script = [[
-stack=$1
-shift
-for name; do
-  ! docker volume inspect "$name" >/dev/null 2>&1 || continue
-  docker volume create ${stack:+--label "com.docker.stack.namespace=$stack"} "$name" >/dev/null
-  rmdir "$(docker volume inspect -f '{{.Mountpoint}}' "$name")"
-  echo "$name"
-done
-]]
+-- The error of a task has this path. Nobody can create it, because it is below /proc.
+local folder = "/proc/quorate-blocks-this-volume-until-app-restore/"
 
-local remove_script = [[
-for name in $(docker volume ls -q -f driver=local -f "label=com.docker.stack.namespace=$1"); do
-  [ -e "$(docker volume inspect -f '{{.Mountpoint}}' "$name")" ] || docker volume rm "$name" >/dev/null || true
-done
-]]
+function blocks.is_device(path) return string.sub(path or "", 1, #folder) == folder end
 
--- Blocks those of these volumes that the machine lacks. → their names, or nil and the reason
-local function create(ctx, node, stack, names)
-  if not names[1] then return list{} end
-  local argv = concat("sh", "-ec", create_script, "sh", stack, names)
-  local result = ctx.exec { argv = argv, on = node, become = true, timeout = 120 }
-  if result.ok then return lines(result.stdout) end
-  return nil, result.message
+function blocks.is_blocked(volume) return volume ~= nil and blocks.is_device((volume.Options or {}).device) end
+
+-- → the name of the blocked volume in the error of a task, or nil
+function blocks.find_in_error(message) return string.match(message, string.gsub(folder, "%p", "%%%0") .. "(%w[%w_.-]*)") end
+
+function blocks.reach_engine(ctx, node)
+  return function(method, path, body)
+    local engine, options = ctx.docker(node), { timeout = 30 }
+    local got = method == "POST" and engine:post(path, body, options) or engine[string.lower(method)](engine, path, options)
+    if got.ok then return got.body or {} end
+    return nil, got.message, got.status
+  end
 end
 
--- A restore has filled the other ones, and binds each service to its data.
-function blocks.remove(m) m:run_script(remove_script, m.job.project) end
+function blocks.reach_machine(m) return function(...) return m:request(...) end end
+
+-- The engine returns an existing volume unchanged, also with other options. → whether this one is blocked, or nil and the reason
+local function create(request, stack, name)
+  local volume, why = request("POST", "/volumes/create", {
+    Name = name, Labels = { ["com.docker.stack.namespace"] = stack },
+    DriverOpts = { type = "none", o = "bind", device = folder .. name } })
+  return volume and blocks.is_blocked(volume), why
+end
+
+-- Deletes the blocked volumes of a stack. The container of a rejected task can still hold one. → nil, or the reason of a failure
+function blocks.remove(request, stack)
+  local function filtered(key, value) return "filters=" .. library "docker".quoted(json.encode { [key] = list{ value } }) end
+  local listed, why = request("GET", "/volumes?" .. filtered("label", "com.docker.stack.namespace=" .. stack))
+  for _, volume in ipairs(filter(listed and listed.Volumes or list{}, blocks.is_blocked)) do
+    for _, container in ipairs(request("GET", "/containers/json?all=1&" .. filtered("volume", volume.Name)) or {}) do
+      request("DELETE", "/containers/" .. container.Id)
+    end
+    local is_deleted, reason, status = request("DELETE", "/volumes/" .. volume.Name)
+    if not is_deleted and status ~= 404 then why = reason end
+  end
+  return why
+end
 
 -- The writable volumes of a service that the engine would create in its own folder, as { stack, service, name, target }.
 -- `spec`: from the API.
@@ -61,16 +76,25 @@ local function is_excluded(volume, exclude)
              function(name) return contains(exclude, name) end)
 end
 
--- Blocks those volumes that a cluster of the site covers. → sentences
-function blocks.create_covered(ctx, node, volumes)
-  local notes = list{}
-  for stack, exclude in pairs(blocks.list_covered(ctx)) do
-    local own = filter(volumes, function(volume) return volume.stack == stack and not is_excluded(volume, exclude) end)
-    local names, why = create(ctx, node, stack, unique(map(own, "name")))
-    notes[#notes + 1] = not names and "quorate could not keep " .. stack .. " from starting empty on " .. node .. ": " .. why or
-      names[1] and node .. " lacks " .. text.names(names) .. ", so quorate has blocked their tasks there until app/restore" or nil
+-- The results of list_volumes that a backup has. `covered`: from list_covered.
+function blocks.select_covered(covered, volumes)
+  return filter(volumes, function(volume)
+    return covered[volume.stack or ""] ~= nil and not is_excluded(volume, covered[volume.stack])
+  end)
+end
+
+-- Blocks those of these volumes that the machine lacks, and that a cluster of the site covers. → sentences
+function blocks.create_covered(ctx, request, node, volumes)
+  local names = list{}
+  for name, volume in pairs(to_map(blocks.select_covered(blocks.list_covered(ctx), volumes), "name")) do
+    local is_blocked, why = create(request, volume.stack, name)
+    if is_blocked == nil then
+      ctx.fail(node .. ": quorate could not keep " .. volume.stack .. " from starting on an empty volume: " .. tostring(why))
+    end
+    names[#names + 1] = is_blocked and name or nil
   end
-  return notes
+  return list{ names[1] and node .. " lacks " .. text.names(names) .. ", so quorate has blocked their tasks there until " ..
+    "app/restore" or nil }
 end
 
 function blocks.read_constraints(spec) return { constraints = (spec.TaskTemplate.Placement or {}).Constraints } end
@@ -94,11 +118,11 @@ function blocks.list_waiting(get, host, replaces_node)
 end
 
 -- Call it before a join. Labels come later. `info`: from the engine of the machine. → the services that fit it, and sentences
-function blocks.guard_join(ctx, node, info, role, waiting)
+function blocks.guard_join(ctx, request, node, info, role, waiting)
   local record = { host = info.Name, role = role, labels = {}, facts = placement.read_facts(info) }
   local fitting = filter(waiting, function(service) return placement.may_fit(blocks.read_constraints(service.Spec), record) end)
   local volumes = map(fitting, function(service) return blocks.list_volumes(service.Spec) end)
-  return fitting, blocks.create_covered(ctx, node, concat(list{}, table.unpack(volumes)))
+  return fitting, blocks.create_covered(ctx, request, node, concat(list{}, table.unpack(volumes)))
 end
 
 return blocks

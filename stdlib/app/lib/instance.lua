@@ -11,8 +11,8 @@ local function service_of(key) return string.match(key, "^[^:]*") end
 -- A restore must keep its manager. Otherwise one with data comes first, so that a stack on one machine needs no second one.
 local function rank(member)
   local facts = member.value
-  return (facts.swarm.is_manager and "0" or "1") ..
-    (facts.swarm.leads_restore and 0 or memory.is_replaced(member) and 4 or facts.has_data and 1 or facts.has_files and 2 or 3)
+  local own = facts.has_data and 1 or facts.has_containers and 2 or 3
+  return (facts.swarm.is_manager and "0" or "1") .. (facts.swarm.leads_restore and 0 or memory.is_replaced(member) and 4 or own)
 end
 
 -- A removed node still names its managers. So these count only if no manager answers.
@@ -80,6 +80,8 @@ local function describe_holds(s, holds)
   return text.few_names(unique(map(holds, function(hold) return hold.name .. " of " .. find_holder(s, hold) end)))
 end
 
+local function is_new(facts) return facts ~= nil and not facts.swarm.known_since and not facts.has_data end
+
 -- → the fault, and the sentence for a backup
 local function find_data_fault(s)
   local function list_with(verdict) return lib.some(filter(s.holds, function(hold) return judge(s, hold) == verdict end)) end
@@ -89,9 +91,12 @@ local function find_data_fault(s)
              remedy = "Start this machine and its Docker, which loses nothing. If it is lost, give an empty machine its name, " ..
                "or add one to `members`, and run quorate repair." }, "quorate cannot read " .. describe_holds(s, silent) .. "."
   elseif lost then
+    local way_out = "To go on without it, run app/backup with --input accept_new=true"
+    local are_replaced = all(lost, function(hold) return is_new(s.answers[find_holder(s, hold)]) end)
+    if are_replaced then table.insert(s.head.evidence, "a new machine has replaced that of this data. " .. way_out) end
     return { message = "the data of the last backup is gone: " .. describe_holds(s, lost), repair = "app/restore",
-             remedy = "If only its disk is not mounted, mount it. If the data is lost, restore the backup. To go on without " ..
-               "it, run app/backup with --input accept_new=true." }, "No member has " .. describe_holds(s, lost) .. "."
+             remedy = not are_replaced and "If only its disk is not mounted, mount it. If the data is lost, restore the " ..
+               "backup. " .. way_out .. "." or nil }, "No member has " .. describe_holds(s, lost) .. "."
   elseif moved then
     local service, old, new = service_of(moved[1].key), find_holder(s, moved[1]), find_new_place(s, moved[1])
     local sentence = service .. " has moved to " .. new .. ", and has left " .. moved[1].name .. " on " .. old

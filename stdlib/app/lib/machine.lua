@@ -47,7 +47,7 @@ function machine.write(m, path, text) m:run({ "sh", "-ec", write_script, "sh", p
 -- status.
 function machine.request(m, method, path, body)
   local text = body and json.encode(body) or ""
-  local answer = m:run({ "sh", "-c", request_script }, { reads = method ~= "POST", stdin = method .. " " .. path ..
+  local answer = m:run({ "sh", "-c", request_script }, { reads = method == "GET", stdin = method .. " " .. path ..
     " HTTP/1.0\r\nHost: docker\r\nContent-Type: application/json\r\nContent-Length: " .. #text .. "\r\n\r\n" .. text })
   local status, content = string.match(answer, "^HTTP/%S+ (%d+).-\r\n\r\n(.*)")
   if not status then m.ctx.fail(m.job.node .. ": Docker has not answered " .. method .. " " .. path) end

@@ -1,6 +1,7 @@
 -- Brings the machines of a restore into the swarm of its manager, with the labels of the machines that they replace.
 
 local blocks, placement, text = library "app/blocks", library "swarm/placement", library "common/text"
+local places = library "swarm/places"
 local nodes = {}
 
 local join_seconds = 90
@@ -73,7 +74,8 @@ local function await_ready(head, m)
 end
 
 local function join_machine(head, m)
-  local fitting, notes = blocks.guard_join(m.ctx, m.job.node, m.info, "worker", list_waiting(head, m.info.Name))
+  local waiting = list_waiting(head, m.info.Name)
+  local fitting, notes = blocks.guard_join(m.ctx, blocks.reach_machine(m), m.job.node, m.info, "worker", waiting)
   local covered, former = blocks.list_covered(m.ctx), nodes.find_former(m)
   local others = filter(map(fitting, "Spec"), function(spec)
     return not covered[(spec.Labels or {})["com.docker.stack.namespace"] or ""] or not blocks.list_volumes(spec)[1]
@@ -111,6 +113,32 @@ function nodes.restore_labels(m)
     end
   end
   return notes
+end
+
+-- The swarm has kept what a new machine must not get before its data (stdlib/swarm/lib/places.lua).
+local function forget_places(m)
+  local constraints = json.encode(map(m:get "/services", function(one) return blocks.read_constraints(one.Spec) end))
+  for _, config in ipairs(filter(m:get "/configs", places.is_place)) do
+    local place, own = places.newest(list{ config }), m.all[places.read_name(config)]
+    local node = own and own.info.Swarm.NodeID ~= place.node_id and m:get("/nodes/" .. own.info.Swarm.NodeID)
+    local is_awaited = any(place.held_ids or {}, function(_, id) return contains(constraints, id) end)
+    if node and not is_awaited and not next((places.find_missing(places.read_record(node), place))) then
+      m:request("DELETE", "/configs/" .. config.ID)
+    end
+  end
+end
+
+-- Each restored service is bound to its data, so no machine of the site needs a blocked volume any more. → sentences
+function nodes.remove_guards(m)
+  forget_places(m)
+  local ready = map(filter(m:get "/nodes", function(node) return node.Status.State == "ready" end), describe)
+  local others = filter(m.ctx.nodes, function(node, name)
+    return node.engine ~= nil and not m.all[name] and any(ready, function(one) return one.address == node.address end)
+  end)
+  return values(map(others, function(_, name)
+    local why = blocks.remove(blocks.reach_engine(m.ctx, name), m.job.project)
+    return why and "quorate could not look for blocked volumes on " .. name .. ", or delete them: " .. why
+  end))
 end
 
 -- If a replaced machine returns, its labels would lead the next deployment to its old data. → sentences

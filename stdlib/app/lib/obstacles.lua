@@ -111,7 +111,8 @@ local function check_sources(m, record, rows)
   end
   for name, volume in pairs(record.volumes) do
     local present = record.layout.sources[name] and m:get("/volumes/" .. name)
-    if present and (present.Driver ~= volume.Driver or (present.Options or {}).device ~= (volume.Options or {}).device) then
+    if present and not library "app/blocks".is_blocked(present) and
+      (present.Driver ~= volume.Driver or (present.Options or {}).device ~= (volume.Options or {}).device) then
       found[#found + 1] = "The volume " .. name .. " has other options than in the backup. Save its data, and remove it."
     end
   end

@@ -76,7 +76,7 @@ end
 function part.describe(rows, found, all, stack)
   local _, is_manager, id = lib.first(rows, "engine")
   local state, managers, boot_time = lib.first(rows, "swarm")
-  local r = { id = id, state = state, is_manager = is_manager == "true", managers = split(trim(managers or ""), " "),
+  local r = { id = id, state = state, is_manager = is_manager == "true", managers = sorted(split(trim(managers or ""), " ")),
               nodes = to_map(rows.node or list{}, lib.key_of, function(row) return row[2] end), tasks = stack.tasks,
               has_stack = stack.exists, leads_restore = lib.first(rows, "restoring") == "true",
               known_since = lib.first(rows, "since"), holds = read_holds(rows), remembered = lib.column(rows, "data"),

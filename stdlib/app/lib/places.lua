@@ -194,11 +194,13 @@ local function write_paths(found)
   return lib.write_rows(rows)
 end
 
+local function is_usable(row) return not library "app/blocks".is_device(row[5]) end
+
 -- users: the containers, and the services without one. rows: from scripts/state.sh. name: of the project or stack.
 -- is_spread: other machines can have tasks of this stack.
 function places.choose(users, rows, name, settings, is_spread)
   local found = { name = name, root = lib.first(rows, "engine"), files = read_files(rows), by_path = {}, mounts = {},
-                  volumes = to_map(rows.volume or {}, lib.key_of), sources = {}, links = {}, lacking = {},
+                  volumes = to_map(filter(rows.volume or list{}, is_usable), lib.key_of), sources = {}, links = {}, lacking = {},
                   omitted = list{}, empty = {}, doubts = list{}, idle = {}, exclusions = list{}, rows = rows,
                   is_spread = is_spread }
   local named = users[1] and lib.label(users[1], "compose.project.working_dir") or not users[1] and lib.first(rows, "known")

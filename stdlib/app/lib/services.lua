@@ -158,7 +158,6 @@ local function list_names(m) return map(stack.list_services(m), function(service
 function services.create(m, whole)
   local present, existing, notes = stack.list_present(m), list_names(m), nodes.restore_labels(m)
   local all_nodes, renamed = nodes.read(m), list_renamed(m)
-  m:each(library "app/blocks".remove)
   for _, object in ipairs(stack.plan(whole, present).create) do
     if object.kind == "services" and not contains(existing, object.name) then
       local spec, missing = objects.with_ids(whole.stack.objects.services[object.name], object.name, objects.ids_in(present))

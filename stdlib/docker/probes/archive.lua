@@ -31,6 +31,9 @@ return probe {
     volumes = { type = "list", description = "the local volumes of its stacks, if the manifest lists them" },
     services = { type = "list", of = text("name"), description = "the services of the swarm, if the manifest lists them" },
     managers = { type = "integer", description = "number of the managers that the node has listed" },
+    machines = { type = "map", description = "the nodes of the swarm, by ID. Without a manifest, only the managers",
+                 of = { type = "map", keys = { name = text("name in the site"), host = text("host name"), addr = text("address"),
+                                               role = text("manager or worker") } } },
     data_path_addr = text("the node's separate address for container traffic, if it had one"),
     replica = text("ID of the replica of DTR that was backed up"),
     http_port = { type = "integer", description = "published HTTP port of this replica" },
@@ -65,6 +68,10 @@ return probe {
       if type(m.created) == "number" then r.made, r.age = m.created, math.max(0, (ctx.now() - m.created) / 1000) end
     end
     r.cluster_id, r.managers = a.cluster_id or r.cluster_id, a.managers
+    r.machines = a.peers and map(a.peers, function(addr)
+      return { role = "manager", addr = library "common/address".host(addr) }
+    end)
+    for id, machine in pairs(r.machines and m and m.machines or {}) do r.machines[id] = machine end
     local function read_setting(name) return string.match(values(a.members)[1] or "", '"' .. name .. '"%s*:%s*"([^"]+)"') end
     r.data_path_addr = read_setting("DataPathAddr")
     r.address = r.address or library "common/address".host(read_setting("AdvertiseAddr") or read_setting("LocalAddr"))

@@ -4,46 +4,6 @@
 local most_reads = 30
 local day = 24 * 60 * 60 * 1000 -- ms
 
--- The manifest beside a file. The function uses patterns instead of a JSON parser, because a damaged manifest must not make the probe fail.
-local function read_manifest(ctx, file)
-  local text = ctx.text(file .. ".json", 65536) or ""
-  local function field(name) return string.match(text, '"' .. name .. '":%s*"?([%w_-]+)') end
-  if not field("sha256") then return {} end
-  local function word(name) return string.match(text, '"' .. name .. '":%s*"([^"]+)"') end
-  local names, services = string.match(text, '"services":%s*(%b[])'), nil
-  if names then
-    services = list{}
-    for name in string.gmatch(names, '"([^"]*)"') do services[#services + 1] = name end
-  end
-  return { sha256 = field("sha256"), kind = field("kind"), cluster_id = field("cluster_id"), node = word("node"),
-           address = word("address"), engine_id = word("engine_id"), services = services,
-           made = math.tointeger(tonumber(field("created") or "")) }
-end
-
-local function may_be_backup(name, names)
-  return names[name .. ".json"] or any({ "%.tar$", "%.tar%.gz$", "%.tgz$", "%.zip$", "%.gpg$", "%.asc$" }, function(ending) return string.find(name, ending) ~= nil end)
-end
-
--- Adds the files of a folder to `files`. If a folder or a possible backup cannot be read, adds the reason to `doubts`.
-local function collect(ctx, folder, depth, files, doubts)
-  local names, why = ctx.files(folder)
-  local has = {}
-  if not names then doubts[#doubts + 1] = why end
-  for _, name in ipairs(names or {}) do has[name] = true end
-  for _, name in ipairs(names or {}) do
-    local path = folder .. "/" .. name
-    local st, problem = ctx.stat(path)
-    if not st then
-      if may_be_backup(name, has) then doubts[#doubts + 1] = problem end
-    elseif st.kind == "directory" and depth > 0 and name ~= "lost+found" then
-      collect(ctx, path, depth - 1, files, doubts)
-    elseif st.kind == "file" and may_be_backup(name, has) then
-      local f = read_manifest(ctx, path)
-      f.file, f.made, files[#files + 1] = path, f.made or st.modified, f
-    end
-  end
-end
-
 -- Reads a file to its end, and sets its `kind` or its `problem`.
 local function check(ctx, f, doubts)
   local a = lib.read_archive(ctx, f.file)
@@ -75,9 +35,9 @@ return probe {
       made = { type = "integer", description = "time of the backup, in ms since 1970. Without a manifest, this is the time of the last change of the file" },
       readable = { type = "boolean", description = "the file was read to its end" }, problem = text("why the file cannot be used") } } } } },
   run = function(ctx, with)
-    local r, files, settled, reads = { folder = with.folder, days = with.days, files = list{}, doubts = list{} }, list{}, {}, 0
-    collect(ctx, (string.gsub(with.folder, "(.)/+$", "%1")), 1, files, r.doubts)
-    for _, f in ipairs(sorted(files, function(x) return -x.made end)) do
+    local files, doubts = library "docker/backup_files".list(ctx, with.folder)
+    local r, settled, reads = { folder = with.folder, days = with.days, files = list{}, doubts = doubts }, {}, 0
+    for _, f in ipairs(files) do
       local key, is_old = f.kind and f.kind .. " " .. (f.cluster_id or ""), ctx.now() - f.made > with.days * day
       if key and not settled[key] or not key and not is_old then
         if not is_old then
@@ -89,7 +49,7 @@ return probe {
           check(ctx, f, r.doubts)
         end
         if key then settled[key] = is_old or f.readable end
-        f.sha256, r.files[#r.files + 1] = nil, f
+        f.sha256, f.machines, r.files[#r.files + 1] = nil, nil, f
       end
     end
     return r

@@ -75,7 +75,7 @@ return action {
     local is_saved, reason = docker.keep(ctx, part, with.file, {
       kind = "swarm", version = with.engine, engine = with.engine, node = node, address = with.address, cluster_id = cluster_id,
       autolock = with.autolock, created = ctx.now(), engine_id = origin.engine_id, services = origin.services,
-      volumes = origin.volumes }, made.sha256)
+      volumes = origin.volumes, machines = origin.machines }, made.sha256)
     if not is_saved then
       return ctx.fail("quorate wrote the archive, but could not save it as " .. with.file .. ": " .. tostring(reason))
     end

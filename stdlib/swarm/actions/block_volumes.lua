@@ -34,6 +34,7 @@ return action {
 
   run = function(ctx, with)
     if not next(blocks.list_covered(ctx)) then return { kept = "" } end
-    return { kept = table.concat(blocks.create_covered(ctx, with.node, with.volumes or read_own_volumes(ctx, with)), "\n") }
+    local volumes = with.volumes or read_own_volumes(ctx, with)
+    return { kept = table.concat(blocks.create_covered(ctx, blocks.reach_engine(ctx, with.node), with.node, volumes), "\n") }
   end,
 }

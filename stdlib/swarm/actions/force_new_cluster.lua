@@ -58,6 +58,7 @@ local function forced(state, with)
   local me = s.managers[id] or { name = with.node, addr = address.with_port(e.address, 2377) }
   s.nodes, s.managers, s.leader = nodes, {}, id
   e.error, e.local_state, e.members = nil, "active", { [id] = me.addr }
+  library "swarm/heirs".predict_records(s)
   lib.set_member(s, id, me)
   lib.settle(s, "predicted: a swarm of one manager")
   return { node_id = id }

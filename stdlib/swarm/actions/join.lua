@@ -122,7 +122,7 @@ local function block_volumes(ctx, with, via, engine, info, replaces_node)
     return got.ok and got.body or lib.fail(ctx, via, "GET " .. path, got)
   end
   local waiting = blocks.list_waiting(get, info.Name, replaces_node)
-  local _, notes = blocks.guard_join(ctx, with.node, info, with.role or "manager", waiting)
+  local _, notes = blocks.guard_join(ctx, blocks.reach_engine(ctx, with.node), with.node, info, with.role or "manager", waiting)
   for _, note in ipairs(notes) do ctx.progress(note) end
 end
 
@@ -323,7 +323,7 @@ return action {
     local problem = join_needs.check(ctx, with, via, nodes)
     if problem then return ctx.fail(problem) end
     old_networks.remove(ctx, node, engine, answer.body.DockerRootDir)
-    block_volumes(ctx, with, via, engine, answer.body, place ~= nil)
+    block_volumes(ctx, with, via, engine, answer.body, place ~= nil or with.old_addresses and not with.left)
     local tokens = engine:get("/swarm", { timeout = 20 })
     if not tokens.ok then return lib.fail(ctx, via, "GET /swarm", tokens) end
     with = places.complete(with, place)

@@ -21,6 +21,7 @@ return action {
                old_address = { type = "address", description = "the address in the backup, if the node has another one" },
                managers = { type = "integer",
                             description = "with `restored`: the number of managers in the backup, if it is known" },
+               machines = { type = "map", description = "with `restored`: from swarm.machines_of_backup" },
                restored = { type = "boolean", default = false, description = "the swarm folder comes from a backup, so the swarm has no leader yet" } },
   outputs  = { node_id = { type = "string", description = "with `restored`: the node ID of the backup, unless it is locked" } },
   changes  = { "swarm" },
@@ -32,6 +33,7 @@ return action {
   effect = function(state, with)
     if not with.restored then stopped_manager.add_from_files(state.swarm, with.node) end
     if not control.started(state, with) then return false end
+    if next(with.machines or {}) then library "swarm/heirs".predict_members(state.swarm, with.node, with.machines) end
     return with.restored and { node_id = state.swarm.engines[with.node].node_id } or nil
   end,
 

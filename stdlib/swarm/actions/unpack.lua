@@ -60,6 +60,8 @@ return action {
   timeout  = "35m",
   inputs   = { node = { type = "node", required = true, description = "the node that gets the backup" },
                old_address = { type = "address", description = "the address in the backup, if the node has another one" },
+               former = { type = "string", description = "the name of the node in the backup" },
+               machines = { type = "map", description = "from swarm.machines_of_backup" },
                data_path_addr = { type = "address", description = "with old_address: the address for container traffic" },
                file = { type = "path", required = true, description = "tar.gz or tar of a swarm folder, on this machine" },
                key_file = { type = "path", exists = true, description = "file with the unlock key, which must fit the backup" },

@@ -1,7 +1,7 @@
 -- The findings of `quorate diagnose` about the quorum and the nodes of a swarm. Each cause is reported once. Without a leader, swarm.no_quorum describes all
 -- managers, so most other findings only apply if the swarm has its quorum.
 
-local address, leaderless = library "common/address", library "swarm/leaderless"
+local address, heirs, leaderless = library "common/address", library "swarm/heirs", library "swarm/leaderless"
 local findings = {}
 
 local names_text, plural = library "common/text".few_names, library "common/text".plural
@@ -32,6 +32,8 @@ local function with_restore(found, state, now)
   with_log(found, state.swarm, keys(filter(state.swarm.engines, function(e) return e.trouble and not e.error end)))
   local advice, fix, backup = leaderless.restore_advice(state, now)
   found.advice, found.fix, found.evidence[#found.evidence + 1] = advice, fix, backup
+  -- app/restore would create a new swarm, without the other services and secrets of this backup.
+  found.explains_outage = backup ~= nil and library "swarm/applications".use_engines(state) or nil
   return list{ found }
 end
 
@@ -387,7 +389,9 @@ findings.manager_unavailable = finding {
     local s, r, silent = state.swarm, list{}, list{}
     if not has_quorum(s) then return nil end
     local counts = list{ "The swarm has " .. s.quorum.answering .. " of " .. s.quorum.voters .. " managers, and its quorum needs " .. s.quorum.needed }
-    for id, m in pairs(filter(s.managers, function(m) return not trouble.is_explained(s, m.name or "") end)) do
+    -- swarm.stale_record reports a manager with an heir
+    local function is_open(m, id) return not trouble.is_explained(s, m.name or "") and not heirs.all(s)[id] end
+    for id, m in pairs(filter(s.managers, is_open)) do
       local e, name, n = m.name and s.engines[m.name], lib.label(m, id), s.nodes[id]
       local is_down = n and n.state == "down" and not settling.hides_symptoms(s)
       if id == s.leader and is_down then
@@ -457,7 +461,7 @@ findings.worker_unavailable = finding {
         end
         -- swarm.other_swarm reports engines that are managers
         local is_reported = e and (e.answers and e.control or can_start(s, n.name) or trouble.is_explained(s, n.name)) or
-          contains(outside, n.name)
+          contains(outside, n.name) or heirs.all(s)[id]
         if not is_reported then names[#names + 1] = lib.label(n, id) end
       end
     end

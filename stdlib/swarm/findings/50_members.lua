@@ -7,7 +7,7 @@ local findings = {}
 local repairs = library "swarm/repairs"
 local reset, settling = repairs.reset, library "swarm/settling"
 
-local places, trouble = library "swarm/places", library "swarm/trouble"
+local heirs, places, trouble = library "swarm/heirs", library "swarm/places", library "swarm/trouble"
 
 local function manager_addresses(e) return names_text(sorted(values(e.members))) end
 
@@ -152,16 +152,17 @@ end
 
 -- A machine that a run has not taken out of the swarm may be retired. Its advice makes `quorate repair` ask for an approval.
 local function describe_waiting(s, names, is_due)
-  local evidence, has_record = list{}, false
+  local evidence, has_record, has_manager = list{}, false, false
   for _, name in ipairs(names) do
-    local n = find(s.nodes, function(other) return other.name == name end)
+    local n = find(s.nodes, function(other, id) return other.name == name or heirs.all(s)[id] == name end)
     local former = places.all(s)[name] or n
     local settings = places.describe(places.complete(n or {}, former))
     evidence[#evidence + 1] = name .. " was a " .. tostring(former.role) .. (settings and " with " .. settings or "")
-    has_record = has_record or n ~= nil
+    has_record, has_manager = has_record or n ~= nil, has_manager or former.role == "manager"
   end
   local found = { what = names_text(names) .. plural(#names, " is", " are") .. " in no swarm, and can take the place of " ..
-                    plural(#names, "a lost node", "lost nodes"), evidence = take(evidence, 10), fix = reset(names) }
+                    plural(#names, "a lost node", "lost nodes"), evidence = take(evidence, 10), fix = reset(names),
+                  explains_outage = has_manager and repairs.precedes_restore(s) or nil }
   if is_due then
     found.what = "A run has taken " .. names_text(names) .. " out of the swarm, and has not joined " ..
       plural(#names, "it", "them") .. " again"
@@ -218,7 +219,7 @@ findings.unused_machine = finding {
   when = function(state)
     local s, has_record = state.swarm, copy(places.all(state.swarm))
     if not swarm.has_quorum(s) or s.split then return nil end
-    for _, n in pairs(s.nodes) do has_record[n.name or ""] = true end
+    for id, n in pairs(s.nodes) do has_record[n.name or heirs.all(s)[id] or ""] = true end
     local names = keys(filter(s.engines, function(_, name) return swarm.can_join(s, name) and not has_record[name] end))
     if #names == 0 then return nil end
     local voters, fix = s.quorum.voters, reset(names)
@@ -253,14 +254,23 @@ findings.stale_record = finding {
     end
     for id, n in pairs(s.nodes) do
       local x, e, name = old[id], n.name and s.engines[n.name], lib.label(n, id)
-      local is_covered = is_settling or contains(waiting, name)
+      local is_covered = is_settling or contains(waiting, heirs.name(s, id, n))
       local clean = x and { runbook = "swarm/clean-nodes", inputs = not x.certain and { nodes = list{ x.name } } or nil }
       local not_yet = "The record can be deleted as soon as the swarm reports the node as down. Run quorate diagnose again in " ..
                       "a minute"
       if n.ghost and n.in_raft then
         r[#r + 1] = repairs.with_replacement(s, {
           what = "The manager " .. name .. " has left the swarm, but still counts for the quorum",
-          evidence = list{ tostring(n.why), "node ID " .. id } })
+          evidence = list{ tostring(n.why), "node ID " .. id },
+          explains_outage = swarm.can_join(s, name) and repairs.precedes_restore(s) or nil })
+      elseif heirs.all(s)[id] and n.in_raft then
+        r[#r + 1] = repairs.with_replacement(s, {
+          what = "The manager " .. name .. " is not available, and " .. heirs.all(s)[id] .. " can take its place",
+          evidence = list{ "It had the name " .. (n.former or n.host) .. ", and the site has another machine for this name" },
+          explains_outage = heirs.waits(s, id) and repairs.precedes_restore(s) or nil })
+      elseif heirs.all(s)[id] and not is_covered then
+        r[#r + 1] = { what = "The swarm still lists " .. name .. ", which " .. heirs.all(s)[id] .. " has replaced",
+                      evidence = list{ "node ID " .. id }, fix = clean, advice = not clean and not_yet or nil }
       elseif n.ghost and not is_covered then
         r[#r + 1] = { what = "An old record of " .. name .. " is left", evidence = list{ tostring(n.why), "node ID " .. id }, fix = clean,
                       advice = not clean and not_yet or nil }

@@ -2,7 +2,7 @@
 
 local overlay_split, health, text = library "swarm/overlay_split", library "swarm/health", library "common/text"
 local firewall, restart_plan = library "swarm/firewall", library "swarm/restart_plan"
-local settling = library "swarm/settling"
+local settling, waiting_data = library "swarm/settling", library "swarm/waiting_data"
 local names_text, plural = text.few_names, text.plural
 local findings = {}
 
@@ -156,7 +156,7 @@ findings.tasks_missing = finding {
     "Tasks wait although nothing is missing, for example after a recovery.",
   },
   remedy = "Repair the cause that quorate diagnose names for each service. docker service ps --no-trunc SERVICE shows the " ..
-    "errors of its tasks. If tasks still wait, use swarm/repair-services.",
+    "errors of its tasks. swarm/repair-services rolls a failed update back, and restarts tasks that still wait.",
   severity = "fault",
   needs = { "swarm" },
   when = function(state, now)
@@ -164,15 +164,25 @@ findings.tasks_missing = finding {
     if not is_judged(s) then return nil end
     local services, why = seen(s, "services")
     if not services then return nil, list{ "the services (" .. tostring(why) .. ")" } end
-    local faulty = library "swarm/waiting_data".without_held(s, health.survey(s).faulty) -- swarm.data_missing reports those
+    local faulty = waiting_data.without_held(s, health.survey(s).faulty) -- swarm.data_missing reports those
     local r = describe_all(s, group_by_cause(s, faulty, fault_heading), now, function(found, names)
       local first = services[names[1]]
       local of_engine = find(health.causes(first), "restart")
       local restart = of_engine and restart_plan.fix(s, of_engine.nodes or {})
-      if restart then
+      local updated = filter(names, function(name) return services[name].failed_update ~= nil end)
+      if all(names, function(name) return waiting_data.awaits_restore(s, name) end) then
+        found.is_lasting = true
+      elseif restart then
         found.advice, found.fix, found.evidence[#found.evidence + 1] = nil, restart, of_engine.restart.otherwise
       elseif may_have_recovered(first, now) then
         found.wait = { text = "the proof that its new task stays up", timeout = "75s" }
+      elseif updated[1] then
+        local cause = find(health.causes(services[updated[1]]), function(p) return p.kind ~= "update" and p.next ~= nil end)
+        table.insert(found.evidence, "This has followed an update, so a rollback can help. Each further update loses the " ..
+          "old version. To keep the new one, correct it with docker service update" ..
+          (cause and ". " .. cause.next or ""))
+        found.advice, found.fix = nil, { runbook = "swarm/repair-services", inputs = { roll_back = updated } }
+        found.explains_outage = any(updated, function(name) return services[name].saved_stack ~= nil end)
       elseif health.is_stuck(first) then
         found.advice, found.fix = nil, { runbook = "swarm/repair-services" }
       elseif health.can_restart(first) then

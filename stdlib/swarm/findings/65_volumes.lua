@@ -59,10 +59,12 @@ findings.data_missing = finding {
   when = function(state)
     local waiting_data = library "swarm/waiting_data"
     return map(take(waiting_data.list_held(state.swarm), most), function(held)
+      local by_restore = waiting_data.is_released_by_restore(state.swarm, held) and "app/restore brings the data and the " ..
+        "label back. Without it: " or ""
       local who = held.services[1] and text.few_names(held.services) or "A label"
       local way_out = held.labels and "If " .. held.name .. " does not need this label any more, set it to another value"
       return { what = who .. " must wait for data on " .. held.name, evidence = list{ held.text, way_out },
-               advice = waiting_data.advise(held), is_lasting = true }
+               advice = by_restore .. waiting_data.advise(held), is_lasting = true }
     end)
   end,
 }

@@ -94,6 +94,10 @@ fixes.manager_fixes = func {
   call = function(s, wanted, names)
     if not has_one_leader(s) then return list{ swarm.repair_fix(s) } end
     if not swarm.managers_agree(s) then return after_repair(s, not names and wanted) end
+    local waiting = not names and repairs.waiting_machines(s) or list{}
+    if any(swarm.reset_items(s, waiting, "auto"), function(x) return x.role == "manager" end) then
+      return after_repair(s, wanted)
+    end
     local risky
     for total = odd_at_most(math.max(wanted or 1, swarm.next_manager_count(s))), s.quorum.voters + 1, -2 do
       local chosen = swarm.new_managers(s, total, {}, "zone")

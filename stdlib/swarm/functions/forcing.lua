@@ -1,6 +1,7 @@
 -- Functions that choose the survivor of a lost quorum, and follow the swarm after a new cluster was forced.
 
 local moves, reach, survivor_logs = library "swarm/moves", library "swarm/reach", library "swarm/survivor_logs"
+local heirs = library "swarm/heirs"
 local functions = {}
 
 -- The records that have to be removed after a new cluster was forced. The list contains the ghosts and the records with the manager role. It omits all members
@@ -9,9 +10,9 @@ local functions = {}
 local function left_over(s)
   local r = list{}
   for id, n in pairs(s.nodes) do
-    if id ~= s.leader and not n.in_raft and (n.role == "manager" or n.ghost) then
+    if id ~= s.leader and not n.in_raft and (n.role == "manager" or n.ghost or heirs.waits(s, id)) then
       local is_cut_off = reach.is_cut_off(s, n.name or "") or nil
-      r[#r + 1] = lib.node_item(s, lib.label(n, id), id, { role = n.role, is_cut_off = is_cut_off })
+      r[#r + 1] = lib.node_item(s, heirs.name(s, id, n), id, { role = n.role, is_cut_off = is_cut_off })
     end
   end
   return sorted(r, function(x) return x.name .. " " .. x.node_id end)
@@ -140,6 +141,11 @@ functions.former_managers = func {
   call = function(s)
     return map(filter(left_over(s), function(x) return x.role == "manager" end), function(x) return x.name end)
   end,
+}
+
+functions.expects_machines = func {
+  summary = "expects_machines(swarm) → whether the site has a node in the place of a former manager",
+  call = function(s) return any(swarm.former_managers(s), function(name) return s.engines[name] ~= nil end) end,
 }
 
 functions.are_former_managers_wiped = func {

@@ -58,6 +58,7 @@ predictions.after_node_states_known = func {
   call = function(s)
     local names, lacking = lib.engine_names(s), health.survey(s).lacking
     s = copy(s)
+    library "swarm/heirs".predict_records(s)
     for id, n in pairs(s.nodes) do
       if n.state == "unknown" then n.state = names[id] and "ready" or "down" end
     end

@@ -1,6 +1,6 @@
 -- Functions that select the records of nodes for the steps of runbooks.
 
-local identity = library "swarm/identity"
+local heirs, identity = library "swarm/heirs", library "swarm/identity"
 local records = {}
 
 -- Older records of a machine have other IDs than its engine.
@@ -122,8 +122,10 @@ records.manager_records = func {
     local r = list{}
     for _, name in ipairs(names) do
       local named = filter(s.managers, function(m, id) return lib.label(m, id) == name end)
-      for id in pairs(any(r, function(x) return x.name == name end) and {} or named) do
-        if count(named) == 1 or not lib.engine_of(s, id) then r[#r + 1] = lib.node_item(s, name, id) end
+      for id in pairs(any(r, function(x) return named[x.node_id] ~= nil end) and {} or named) do
+        if count(named) == 1 or not lib.engine_of(s, id) then
+          r[#r + 1] = lib.node_item(s, heirs.all(s)[id] or name, id)
+        end
       end
     end
     return sorted(r, "name")

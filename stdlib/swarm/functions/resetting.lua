@@ -1,6 +1,6 @@
 -- Functions for the runbook swarm/reset-node.
 
-local identity = library "swarm/identity"
+local heirs, identity = library "swarm/heirs", library "swarm/identity"
 local moves, places, text = library "swarm/moves", library "swarm/places", library "common/text"
 local resetting = {}
 
@@ -10,9 +10,9 @@ local resetting = {}
 local function find_records(s, name)
   local e, r = s.engines[name], list{}
   for id, n in pairs(s.nodes) do
-    if n.name == name then
+    if n.name == name or heirs.all(s)[id] == name and swarm.can_join(s, name) then
       local own = e.node_id == id or identity.may_be(s, e, id)
-      local certain = own or n.host == e.host and (e.node_id ~= nil or e.swarm_dir == "empty")
+      local certain = own or n.name ~= nil and n.host == e.host and (e.node_id ~= nil or e.swarm_dir == "empty")
       r[#r + 1] = { name = name, node_id = id, left = own, certain = certain }
     end
   end

@@ -59,6 +59,20 @@ restoring.data_path_after_restore = func {
   end,
 }
 
+restoring.machines_of_backup = func {
+  summary = "machines_of_backup(swarm, backup, name, address) → the nodes of the backup that `name` restores, by ID, except " ..
+    "the one at `address`. See match_backup in lib/heirs.lua",
+  call = function(s, backup, name, own)
+    local others = filter(backup.machines or {}, function(m) return m.role ~= "manager" or not address.same_host(m.addr, own) end)
+    return library "swarm/heirs".match_backup(s, others, name)
+  end,
+}
+
+restoring.managers_of_backup = func {
+  summary = "managers_of_backup(backup) → the largest odd number that is not above its number of managers, or nil",
+  call = function(backup) return (backup.managers or 0) > 0 and odd_at_most(backup.managers) or nil end,
+}
+
 -- ---- what a restore needs. Each function gets the `case` of restore_needs, and returns a text or nil.
 
 local function describe_wanted_machine(case)
@@ -176,8 +190,9 @@ restoring.restore_needs = func {
       open[need.id], texts[#texts + 1] = found and true, found
       lacks_machine = lacks_machine or found ~= nil and need.is_machine
     end
-    local old_managers = folder_exchange.attests({ swarm = s }, { node = not lacks_machine and inputs.node or nil,
-                                                          old_address = case.new and inputs.address })
+    local old_managers = folder_exchange.attests({ swarm = s }, {
+      node = not lacks_machine and inputs.node or nil, old_address = case.new and inputs.address, former = state.backup.node,
+      machines = swarm.machines_of_backup(s, state.backup, inputs.node, inputs.address) })
     local unattested = filter(keys(old_managers), function(name) return not contains(run.attested or {}, name) end)
     local words = map(unattested, function(name) return s.engines[name] and name or name .. ":untried" end)
     return { open = open, text = describe_needs(texts, words) }
@@ -197,34 +212,57 @@ restoring.advertises = func {
   call = function(s, name, addr) return address.same_host((s.managers[s.engines[name].node_id or ""] or {}).addr, addr) end,
 }
 
+-- The heir of a worker becomes a manager only if too few other machines are left.
 restoring.spare_machines = func {
-  summary = "spare_machines(swarm, name, names) → the machines that can replace lost managers: `names`, or else all empty " ..
-    "machines except `name`",
-  call = function(s, name, names)
-    return #names > 0 and names or filter(empty_machines(s), function(other) return other ~= name end)
+  summary = "spare_machines(swarm, name, names[, machines]) → the machines that can replace lost managers: `names`, or else " ..
+    "the empty machines except `name`, with the heirs of managers first. machines: from machines_of_backup",
+  call = function(s, name, names, machines)
+    if #names > 0 then return names end
+    local roles = to_map(values(filter(machines or {}, "heir")), "heir", "role")
+    return sorted(filter(empty_machines(s), function(other) return other ~= name end), function(other)
+      return ({ manager = "0", worker = "2" })[roles[other] or ""] or "1"
+    end)
   end,
 }
 
--- A machine at a new address has only its name in common with the lost manager.
-local function find_predecessor(s, name)
+restoring.records_after_restore = func {
+  summary = "records_after_restore(swarm, machines) → leftover_nodes, and the records with an heir, under its name. " ..
+    "machines: from machines_of_backup",
+  call = function(s, machines)
+    local items = to_map(swarm.leftover_nodes(s), "node_id")
+    for id, machine in pairs(filter(machines, "heir")) do
+      if s.nodes[id] then items[id] = lib.node_item(s, machine.heir, id, { role = machine.role }) end
+    end
+    return sorted(values(items), function(x) return x.name .. " " .. x.node_id end)
+  end,
+}
+
+-- A machine under a new name has only its host name in common with the lost manager.
+local function find_predecessor(s, name, records)
   local host = s.engines[name].host
-  local same = filter(swarm.leftover_nodes(s), function(x)
+  local same = filter(records, function(x)
     local n = s.nodes[x.node_id]
-    return n.name == name or n.role == "manager" and n.host ~= nil and not n.shared_host and (n.host == host or n.host == name)
+    return x.name == name or n.role == "manager" and n.host ~= nil and not n.shared_host and n.host == host
   end)
   return #same == 1 and same[1] or nil
 end
 
 restoring.new_managers_after_restore = func {
-  summary = "new_managers_after_restore(swarm, names, wanted) → the machines among `names` that become managers, up to the " ..
-    "largest odd total within `wanted`, as a list of {name, node_id, labels, availability}. node_id: only for a worker",
-  call = function(s, names, wanted)
-    local usable = filter(names, function(name) return swarm.can_join(s, name) or is_worker(s.engines[name] or {}) end)
+  summary = "new_managers_after_restore(swarm, names, wanted[, machines]) → the machines among `names` that become managers, " ..
+    "up to the largest odd total within `wanted`, and then the other heirs in `machines`, which become workers. " ..
+    "Each is {name, role, node_id, labels, availability}. node_id: only if it is a worker now",
+  call = function(s, names, wanted, machines)
+    local function is_usable(name) return swarm.can_join(s, name) or is_worker(s.engines[name] or {}) end
+    local usable, records = filter(names, is_usable), swarm.records_after_restore(s, machines or {})
     local total = odd_at_most(math.min(wanted, s.quorum.voters + #usable))
-    return map(take(usable, math.max(0, total - s.quorum.voters)), function(name)
-      local id, old = s.engines[name].node_id, find_predecessor(s, name)
+    local managers = take(usable, math.max(0, total - s.quorum.voters))
+    local workers = filter(sorted(values(map(filter(machines or {}, "heir"), "heir"))), function(name)
+      return is_usable(name) and not contains(managers, name)
+    end)
+    return map(concat(managers, workers), function(name)
+      local id, old = s.engines[name].node_id, find_predecessor(s, name, records)
       local item = lib.node_item(s, name, old and old.node_id or id or "")
-      item.node_id = id
+      item.node_id, item.role = id, contains(managers, name) and "manager" or "worker"
       return item
     end)
   end,

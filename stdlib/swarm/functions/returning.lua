@@ -50,7 +50,12 @@ returning.waits_for_data = func {
 returning.describe_waiting_data = func {
   summary = "describe_waiting_data(swarm) → which labels and services wait for volumes, and what to do; or \"\"",
   call = function(s)
-    return table.concat(map(waiting_data.list_held(s), function(x) return x.text .. ". " .. waiting_data.advise(x) end), "\n")
+    local by_hand = filter(waiting_data.list_held(s), function(x) return not waiting_data.is_released_by_restore(s, x) end)
+    local stacks = values(map(waiting_data.list_waiting_stacks(s), function(names, stack)
+      return "The stack " .. stack .. " waits for the data of " .. library "common/text".few_names(names) .. ". " ..
+        suggest("repair") .. " restores it."
+    end))
+    return table.concat(concat(map(by_hand, function(x) return x.text .. ". " .. waiting_data.advise(x) end), stacks), "\n")
   end,
 }
 

@@ -4,7 +4,7 @@ local sentences = {}
 
 sentences.describe_lacking_services = func {
   summary = "describe_lacking_services(swarm) → \"Services with too few running tasks: web 3/4\"",
-  call = function(s) return "Services with too few running tasks: " .. table.concat(swarm.underreplicated_services(s), ", ") end,
+  call = function(s) return "Services with too few running tasks: " .. table.concat(swarm.lacking_services(s), ", ") end,
 }
 
 sentences.describe_even_number = func {

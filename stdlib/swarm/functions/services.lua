@@ -2,6 +2,7 @@
 
 local health, text = library "swarm/health", library "common/text"
 local identity, placement = library "swarm/identity", library "swarm/placement"
+local waiting_data = library "swarm/waiting_data"
 local services = {}
 
 services.service_health = func {
@@ -61,11 +62,15 @@ services.underreplicated_services = func {
   call = function(s) return health.labels(s, health.survey(s).lacking) end,
 }
 
+services.lacking_services = func {
+  summary = "lacking_services(swarm) → underreplicated_services, without those that wait for their data",
+  call = function(s) return health.labels(s, waiting_data.without_waiting(s, health.survey(s).lacking)) end,
+}
+
 services.tasks_may_start = func {
   summary = "tasks_may_start(swarm) → whether a service lacks tasks, and the swarm has a node that may take them",
   call = function(s)
-    local lacking = library "swarm/waiting_data".without_held(s, health.survey(s).lacking)
-    return any(lacking, function(name)
+    return any(waiting_data.without_waiting(s, health.survey(s).lacking), function(name)
       local has_one_home = #(s.services[name].homes or {}) == 1 -- otherwise the next task can find its path on another node
       local is_blocked = any(health.problems(s.services[name]), function(p)
         return p.kind == "blocked" or p.kind == "mount" and has_one_home
@@ -99,7 +104,7 @@ services.describe_new_failures = func {
   summary = "describe_new_failures(swarm, before) → a sentence about the services with a fault that run fewer tasks than in " ..
     "`before` (from steady_tasks), or \"\". Without `before`, each service that lacks tasks because of a fault counts",
   call = function(s, before)
-    local names = filter(health.survey(s).lacking, function(name)
+    local names = filter(waiting_data.without_waiting(s, health.survey(s).lacking), function(name)
       local service = s.services[name]
       return (not before or service.running < (before[name] or 0)) and any(health.problems(service), health.is_fault)
     end)
@@ -213,12 +218,23 @@ services.missing_tasks = func {
   end,
 }
 
-services.after_tasks_restarted = func {
-  summary = "after_tasks_restarted(swarm, name) → the predicted state after the new tasks of this service have started",
+services.describe_rollback = func {
+  summary = "describe_rollback(swarm, name) → the notes for the rollback of a service with `failed_update`",
   call = function(s, name)
-    s = copy(s)
     local service = s.services[name]
-    if service then service.running, service.update, service.waiting, service.problems = service.desired, "completed", nil, nil end
+    local update, cause = service.failed_update or {}, find(health.causes(service), health.is_fault) or health.causes(service)[1]
+    return list{ cause and "Now " .. cause.what or "", update.image and "It gets the image " .. update.image .. " again" or "",
+                 service.has_data and "The new version can have converted its data, so keep a copy of the data first" or "",
+                 health.risks_data(service) and "A task that moves to another node STARTS WITHOUT ITS DATA" or "" }
+  end,
+}
+
+services.after_tasks_restarted = func {
+  summary = "after_tasks_restarted(swarm, name[, update]) → the predicted state after the new tasks of this service have started",
+  call = function(s, name, update)
+    s = copy(s)
+    local service = s.services[name] or {}
+    service.running, service.update, service.waiting, service.problems = service.desired, update or "completed", nil, nil
     return s
   end,
 }

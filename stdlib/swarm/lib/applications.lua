@@ -28,6 +28,10 @@ function applications.explain_engines(state)
   end)
 end
 
+function applications.use_engines(state)
+  return any(list_members(state), function(member) return state.swarm.engines[member.node] ~= nil end)
+end
+
 -- The warning for check --live about the services whose local volumes are in no backup of quorate, or nil.
 function applications.warn_of_volumes(state)
   local stacks = filter(list_members(state), "stack")

@@ -9,6 +9,9 @@ local function evidence(entry) entry.evidence = true return entry end -- quorate
 local function moving(entry) entry.moves = true return entry end -- the swarm can change this value at any time
 local function map_of(keys, description) return { type = "map", of = { type = "map", keys = keys }, description = description } end
 
+local alias = evidence(text("outside the site: its address, if no other machine has it"))
+local former = evidence(text("outside the site: its name in the newest backup"))
+
 -- The keys that describe one swarm.
 local one_swarm = {
   cluster = { type = "map", keys = {
@@ -29,12 +32,13 @@ local one_swarm = {
     why = evidence(text("the reason for the value of `held`, in one line")) } },
   managers = map_of({
     name = text("name in the site"), host = text("host name"), shared_host = flag("other machines have this host name, too"), addr = text("address and port"),
-    answers = flag("the engine with this node ID answers as a manager"),
+    alias = alias, former = former, answers = flag("the engine with this node ID answers as a manager"),
     reachability = text("reachability that the leader reports"), members = { type = "list", of = text("node ID") },
     in_raft = flag("whether the manager is a member of Raft"),
     leader = text("ID of the leader that the manager names") }, "the members of Raft, by ID"),
   nodes = map_of({
     name = text("name in the site"), host = text("host name"), shared_host = flag("other machines have this host name, too"),
+    alias = alias, former = former,
     role = { type = "string", enum = { "manager", "worker" }, description = "Spec.Role" },
     in_raft = flag("whether the node is a member of Raft, whatever its role is"), state = moving(text("unknown, down, ready, disconnected")),
     availability = text("active, pause, drain"),
@@ -60,6 +64,9 @@ local one_swarm = {
                         description = "its local volumes and folders; only set if a join can start a task" },
     awaits_node = evidence(flag("it has data, and runs with too few tasks, is global, or is scaled to 0")),
     stack_volumes = evidence{ type = "list", description = "in a stack: its local volumes, as { stack, service, name, target }" },
+    saved_stack = evidence(text("its stack, if a cluster of the system app has the backups")),
+    failed_update = evidence{ type = "map", description = "set if a rollback can help", keys = {
+      began = text("time of the update"), image = text("the previous image, if it was another one") } },
     may_stay_down = evidence(flag("its restart condition can leave a task down that a stop has ended")),
     has_data = evidence(flag("it writes to a local volume or to a folder of its machine")),
     overlay = flag("the tasks use a network of the swarm, or the routing mesh"),
@@ -189,10 +196,11 @@ return { type = "map", keys = {
     addresses = evidence{ type = "map", of = text("address"), description = "listen_addr and data_path_addr of the engine, if quorate can read its files" },
     leader = text("ID of the leader that the engine names"),
     members = { type = "map", of = text("address"), description = "the managers that the engine knows, by ID" } }, "by name in the site"),
+  expected_nodes = evidence{ type = "map", description = "without a leader: nodes that a backup lists, by ID" },
   dissolved = evidence(text("ID of the leader whose new swarm a step has ended. Only in predictions")),
   address_problem = evidence(text("why the addresses of the last node that has joined do not work. Only in predictions")),
   gone = evidence(map_of({
     name = text("name in the site"), host = text("host name"), shared_host = flag("other machines have this host name, too"), addr = text("address and port"),
-    members = { type = "list", of = text("node ID"), description = "the members that the manager knew" } },
+    alias = alias, members = { type = "list", of = text("node ID"), description = "the members that the manager knew" } },
     "removed managers that do not answer, by ID. Only predictions have this key, because no engine reports these managers")),
 } }

@@ -77,8 +77,14 @@ function lib.exchange(ctx, node, root)
   return aside
 end
 
+local function describe_former(name, role)
+  return (name and "the former " .. name .. ", " or "") .. "a " .. role .. " in the backup. The site has no engine at its " ..
+    "address, so quorate never tried to reach it"
+end
+
 -- The attestations that a restore needs: { [label] = why }. Each old manager that does not answer needs an attestation,
 -- because it must not return with its old state. If the managers are not known, each engine that does not answer needs one.
+-- So does a worker whose record an heir replaces.
 function lib.attests(state, with)
   local s, r = state.swarm, {}
   local known = next(s.managers) ~= nil
@@ -95,7 +101,11 @@ function lib.attests(state, with)
   end
   local function is_old(x) return address.same_host(x.addr or x.address, with.old_address) end
   if with.old_address and not any(s.managers, is_old) and not any(s.engines, is_old) then
-    r[with.old_address] = "the backup was made there. The site has no engine at this address, so quorate never tried to reach it"
+    r[with.old_address] = describe_former(with.former, "manager")
+  end
+  for id, machine in pairs(with.machines or {}) do
+    local is_needed = not machine.name and not s.managers[id] and (machine.role == "manager" or machine.heir ~= nil)
+    if is_needed then r[machine.alias or id] = describe_former(machine.former, machine.role) end
   end
   return r
 end

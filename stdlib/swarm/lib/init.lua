@@ -85,10 +85,10 @@ function lib.sentences(texts)
   return r
 end
 
--- The label of a node or member. quorate prints this label, and --attest accepts it. The label is the name in the site, otherwise the host name. If the host
--- name is not known or not unique, the label is the node ID.
+-- The label of a node or member. quorate prints this label, and --attest accepts it. It is the name in the site, or else
+-- the first of these that no other machine has: the host name, the address (`alias`), the node ID.
 function lib.label(record, id)
-  return record.name or (not record.shared_host and record.host) or id
+  return record.name or (not record.shared_host and record.host) or record.alias or id
 end
 
 -- An item for `for_each` with the settings that a node needs to join again: { name, node_id, labels, availability }, and the fields of `more`.
@@ -184,6 +184,8 @@ end
 -- The reason for an attestation (see `attests` in quorate doc action): `words`, and then the text of lib.last_seen.
 function lib.attest_reason(s, record, words)
   local e = record.name and s.engines[record.name]
+  local former = not record.name and (record.former or record.shared_host and record.host)
+  if former then words = "the former " .. former .. ", " .. words end
   return { why = words .. " " .. lib.last_seen(s, record), address = lib.host(record.addr), has_error = e and not e.answers }
 end
 
@@ -314,7 +316,8 @@ function lib.refusal(s, missing) return missing or s.split and "there are two sw
 
 -- A new record of a node, without labels and availability, because quorate can only read these fields from a swarm with a leader.
 function lib.new_record(name, e, role, in_raft, state)
-  return { name = name, host = e.host, shared_host = e.shared_host, role = role, in_raft = in_raft, state = state, addr = e.address }
+  return { name = name, host = e.host, shared_host = e.shared_host, alias = e.alias, role = role, in_raft = in_raft,
+           state = state, addr = e.address }
 end
 
 -- Adds a removed member to `gone`, because it may return with its old state. The function skips a member that answers or has an attestation. `members`: the IDs
@@ -324,7 +327,7 @@ function lib.leave_behind(state, id, m, members)
   local e = m.name and s.engines[m.name]
   if m.answers or (e and e.answers) or (attested and attested[lib.label(m, id)]) then return end
   s.gone = s.gone or {}
-  s.gone[id] = { name = m.name, host = m.host, shared_host = m.shared_host, addr = m.addr, members = members }
+  s.gone[id] = { name = m.name, host = m.host, shared_host = m.shared_host, alias = m.alias, addr = m.addr, members = members }
 end
 
 -- Changes the state as if the engine `name` had stopped answering. The tasks of the engine do not run any more. If the engine is a manager, it keeps its old

@@ -58,7 +58,8 @@ function lib.missing_advice(s, start)
   if #refusing > 0 then r[#r + 1] = lib.access_advice(sorted(refusing)) end
   if #unlisted > 0 then
     r[#r + 1] = "The site file lacks " .. text.plural(#unlisted, "the manager at ", "the managers at ") ..
-      text.few_names(sorted(unlisted)) .. ". To add " .. text.plural(#unlisted, "it", "them") .. ", run " .. lib.update_command()
+      text.few_names(sorted(unlisted)) .. ". If you can, start " ..
+      text.plural(#unlisted, "it, and add it", "them, and add them") .. " with " .. lib.update_command()
   end
   return #r > 0 and table.concat(r, ". ") or nil
 end

@@ -55,6 +55,7 @@ local function locate(name, mount, store, e)
   if not store then return list{ { state = "unknown" } } end
   local function of(driver, options, volume)
     if not is_on_disk(driver, options) then return { state = "other" } end
+    if library "app/blocks".is_device(options.device) then return { state = "missing" } end
     if not options.device then return { path = volume.Mountpoint, born = swarm.parse_time(volume.CreatedAt) } end
     return string.find(options.o or "", "bind") and { path = options.device } or { state = "unknown" }
   end
@@ -114,7 +115,8 @@ function lib.find_lacks(ctx, node, e, mounts, store, former)
 end
 
 lib.schema = { type = "map", evidence = true, description = "why the machine lacks the other `volumes` of the services. new: " ..
-  "it has appeared after the old node. undated: empty, and of unknown age. no_folder: the engine would reject the task",
-  of = { type = "string", enum = { "missing", "no_folder", "unmounted", "empty", "new", "undated", "unknown" } } }
+  "it has appeared after the old node. undated: empty, and of unknown age. no_folder: the engine would reject the task. " ..
+  "blocked: it would do so after quorate has blocked the volume",
+  of = { type = "string", enum = { "missing", "no_folder", "blocked", "unmounted", "empty", "new", "undated", "unknown" } } }
 
 return lib

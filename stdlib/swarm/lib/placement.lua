@@ -105,7 +105,7 @@ end
 function lib.lacks_node(s, service, or_down)
   return service.homes ~= nil and all(service.homes, function(id)
     local n = s.nodes[id]
-    return not n or n.ghost or or_down and n.state == "down"
+    return not n or n.ghost or library "swarm/heirs".all(s)[id] ~= nil or or_down and n.state == "down"
   end)
 end
 

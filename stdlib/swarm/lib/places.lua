@@ -122,6 +122,8 @@ end
 
 function lib.is_place(config) return ((config.Spec or {}).Labels or {})[prefix .. "node"] ~= nil end
 
+function lib.read_name(config) return config.Spec.Labels[prefix .. "node"] end
+
 -- The fields of a node's record (GET /nodes/ID) that a place keeps.
 function lib.read_record(record)
   return { role = record.Spec.Role, labels = record.Spec.Labels, availability = record.Spec.Availability }

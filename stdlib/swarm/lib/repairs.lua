@@ -1,6 +1,6 @@
 -- The repairs that several findings and fixes suggest.
 
-local address, moves = library "common/address", library "swarm/moves"
+local address, heirs, moves = library "common/address", library "swarm/heirs", library "swarm/moves"
 local lib = {}
 
 function lib.reset(names) return { runbook = "swarm/reset-node", inputs = { nodes = names } } end
@@ -28,9 +28,15 @@ end
 -- that counts for the quorum needs swarm/replace-manager.
 function lib.waiting_machines(s)
   local names = copy(library "swarm/places".all(s))
-  for _, n in pairs(s.nodes) do names[n.name or ""] = true end
-  for _, m in pairs(s.managers) do names[m.name or ""] = nil end
+  for id, n in pairs(s.nodes) do names[n.name or heirs.all(s)[id] or ""] = true end
+  for id, m in pairs(s.managers) do names[m.name or heirs.all(s)[id] or ""] = nil end
   return filter(keys(names), function(name) return swarm.can_join(s, name) end)
+end
+
+-- The value for `explains_outage` of a finding about an empty machine in the place of a manager. app/restore would join it as a
+-- worker, which cannot become a manager without a stop of its tasks.
+function lib.precedes_restore(s)
+  return any(filter(seen(s, "services") or {}, "saved_stack"), library "swarm/health".lacks_tasks) or nil
 end
 
 -- Gives a finding the fix that replaces a manager, or the advice that must come first. If UCP is installed, UCP's runbook is

@@ -5,13 +5,14 @@
 local address, unused = library "common/address", library "swarm/unused"
 local lib = {}
 
-local most_names = 500 -- of services in a manifest, which must stay below 64 KiB
+local most_names, most_machines = 500, 100 -- in a manifest, which must stay below 64 KiB
 
 -- The value for the key `origin` of swarm.archive.
 function lib.describe_origin(s, name)
   local services = seen(s, "services")
   local volumes = concat(list{}, table.unpack(map(values(filter(services or {}, "stack_volumes")), "stack_volumes")))
   return { engine_id = (s.engines[name] or {}).engine_id, services = services and take(keys(services), most_names),
+           machines = count(s.nodes) <= most_machines and library "swarm/heirs".list_machines(s) or nil,
            volumes = next(services or {}) and volumes } -- without a quorum, the services are empty
 end
 

@@ -1,6 +1,7 @@
 -- Reads what lib/waiting_data.lua needs: the services that a join could start, and whether the machines that replace a node
 -- have their data. `view`: see lib.view in tasks.lua.
 
+local blocks = library "app/blocks"
 local local_data, scheduler = library "swarm/local_data", library "swarm/scheduler"
 local lib = {}
 
@@ -34,7 +35,7 @@ local function mark_service(view, nodes, entry)
   entry.homes = homes and #homes <= most_homes and copy(homes) or nil
   local mounts = local_data.list_mounts(service)
   entry.has_data = next(mounts) ~= nil or nil
-  local own = entry.has_data and filter(library "app/blocks".list_volumes(service.Spec), "stack")
+  local own = entry.has_data and filter(blocks.list_volumes(service.Spec), "stack")
   entry.stack_volumes = own and own[1] and own or nil
   local is_parked = entry.mode == "replicated" and entry.desired == 0
   entry.awaits_node = entry.has_data and (lacks_tasks and alive > 0 or is_parked) or nil
@@ -66,7 +67,11 @@ function lib.read(ctx, view, given)
   local engines, nodes, wanted = given.engines, given.nodes, {}
   mark_alive_times(view, nodes, given.raw_nodes)
   local mounts = map(given.services, function(entry) return mark_service(view, nodes, entry) end)
+  local covered, blockable = blocks.list_covered(ctx), {}
   for name, entry in pairs(given.services) do
+    local stack = (view.services[entry.id].Spec.Labels or {})["com.docker.stack.namespace"]
+    entry.saved_stack = covered[stack or ""] and stack or nil
+    for _, volume in ipairs(blocks.select_covered(covered, entry.stack_volumes or list{})) do blockable[volume.name] = true end
     local is_needed = entry.homes or entry.awaits_node or entry.running == 0
     for volume, mount in pairs(is_needed and mounts[name] or {}) do wanted[volume] = mount end
   end
@@ -76,6 +81,11 @@ function lib.read(ctx, view, given)
     return function()
       local e = engines[name]
       e.lacks = local_data.find_lacks(ctx, name, e, wanted, stores[name], former)
+      for volume in pairs(e.local_state == "inactive" and blockable or {}) do
+        local present = stores[name] and stores[name][volume]
+        local is_absent = stores[name] and (not present or blocks.is_device((present.Options or {}).device))
+        if e.lacks[volume] == "missing" and is_absent then e.lacks[volume] = "blocked" end
+      end
       e.volumes = filter(keys(wanted), function(volume) return not e.lacks[volume] end)
     end
   end))

@@ -74,18 +74,6 @@ local function missing_image(name, image, nodes)
   return r
 end
 
--- If an update to a missing image is paused, the quickest repair is the way back. Changes the advice of `problems`.
-function lib.offer_rollback(service, problems)
-  local function image_of(spec) return (((spec or {}).TaskTemplate or {}).ContainerSpec or {}).Image end
-  local function of_kind(kind) return find(problems, function(p) return p.kind == kind end) end
-  local old, image, update, name = image_of(service.PreviousSpec), of_kind("image"), of_kind("update"), service.Spec.Name
-  if not (old and image and update and service.UpdateStatus.State == "paused") or old == image_of(service.Spec) then return end
-  image.next = "Return to the previous image " .. old .. ": docker service rollback " .. name ..
-    ". After any other update, the old version is lost. To keep the new image, correct the cause, and run docker service " ..
-    "update " .. name .. ". " .. image.next
-  update.next = image.next
-end
-
 -- Since Docker Engine 29.7, a task has the error of its pull instead of "No such image"
 -- (https://github.com/moby/moby/issues/52570). The words are from daemon/containerd/image_pull.go, registry_errors.go and
 -- daemon/internal/distribution/errors.go in https://github.com/moby/moby/tree/docker-v29.7.2, and from the error codes in
@@ -144,10 +132,10 @@ function lib.explain(view, service, task, nodes, container_error)
   local err, name, where = container_error or task.Status.Err or "", service.Spec.Name, text.few_names(nodes)
   local image = (task.Spec.ContainerSpec or {}).Image
   if image and says(err, "no such image") then return missing_image(name, image, nodes) end
-  local folder, volume = string.match(err, "([^%s:]*/volumes/([^/]+)/_data): no such file or directory")
-  if folder then -- see stdlib/app/lib/blocks.lua
+  local volume = library "app/blocks".find_in_error(err)
+  if volume then
     return { kind = "blocked", what = "the volume " .. volume .. " on " .. where .. " waits for its data",
-             next = "Restore the data with app/restore. To let the service start WITHOUT ITS DATA: mkdir " .. folder }
+             next = "Restore the data with app/restore. Without this placeholder, the service would start WITHOUT ITS DATA" }
   end
   local path = string.match(err, "bind source path does not exist: (.+)$")
   if path or says(err, "bind source path does not exist") then

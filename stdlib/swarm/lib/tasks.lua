@@ -488,7 +488,6 @@ function lib.examine(view, id)
   local is_explained = #r.problems > 0
   r.problems[#r.problems + 1] = not is_explained and stalled_update(view, service) or update_problem(view, service, is_explained)
   r.problems[#r.problems + 1] = unplaced_problem
-  errors.offer_rollback(service, r.problems)
   return r
 end
 

@@ -2,6 +2,7 @@
 -- folder, and accept writes. The place of the machine stores each hold, and only a person releases it. `s` is state.swarm.
 
 local placement, places, text = library "swarm/placement", library "swarm/places", library "common/text"
+local health = library "swarm/health"
 local lib = {}
 
 local function list_homeless(s)
@@ -28,11 +29,13 @@ function lib.find_missing(s, name, service, has_left)
   end)
 end
 
+local rejecting = { no_folder = true, blocked = true } -- with these lacks, no task starts
+
 local function is_parked(service) return service.mode == "replicated" and service.desired == 0 end
 
-local verdicts = { missing = "%s missing", no_folder = "%s missing", empty = "%s empty", undated = "%s empty",
-                   unmounted = "%s on a disk that is not mounted", new = "%s newer than the old node",
-                   unknown = "may be missing" }
+local verdicts = { missing = "%s missing", no_folder = "%s missing", blocked = "%s missing", empty = "%s empty",
+                   undated = "%s empty", unmounted = "%s on a disk that is not mounted",
+                   new = "%s newer than the old node", unknown = "may be missing" }
 
 -- People restore what is named, and then release all. So no list of data is shortened.
 local function describe_lack(s, name, service_name)
@@ -106,7 +109,7 @@ function lib.describe_empty_start(s, name, record)
   local lacks = (s.engines[name] or {}).lacks or {}
   local names = keys(filter(once(s, list_homeless), function(service)
     local missing = lib.find_missing(s, name, service, record.has_left)
-    local is_rejected = any(missing, function(volume) return lacks[volume] == "no_folder" end)
+    local is_rejected = any(missing, function(volume) return rejecting[lacks[volume] or ""] end)
     return #missing > 0 and not is_rejected and placement.may_fit(service, record)
   end))
   if #names == 0 then return nil end
@@ -121,7 +124,7 @@ end
 function lib.describe_new_tasks(s, name, record)
   local names = keys(filter(seen(s, "services") or {}, function(service)
     return service.awaits_node and (service.running > 0 or is_parked(service)) and placement.may_fit(service, record) and
-      any(lib.find_missing(s, name, service), function(x) return (s.engines[name].lacks or {})[x] ~= "no_folder" end)
+      any(lib.find_missing(s, name, service), function(x) return not rejecting[(s.engines[name].lacks or {})[x] or ""] end)
   end))
   return names[1] and not record.has_left and text.names(names) .. " can start on " .. name .. " with EMPTY volumes or " ..
     "folders. If this does harm, restore them there before the join" or nil
@@ -202,6 +205,36 @@ end
 function lib.without_held(s, names)
   local holds = names[1] and lib.list_held(s)
   return filter(names, function(name) return not any(holds, function(held) return is_affected(s, held, name) end) end)
+end
+
+local function find_waiting_stacks(s)
+  local stacks, holds = {}, nil
+  for name, service in pairs(filter(seen(s, "services") or {}, "saved_stack")) do
+    if service.has_data and health.lacks_tasks(service) then
+      holds = holds or lib.list_held(s)
+      local is_blocked = any(health.problems(service), function(p) return p.kind == "blocked" end)
+      if is_blocked or placement.lacks_node(s, service) or any(holds, function(held) return is_affected(s, held, name) end) then
+        stacks[service.saved_stack] = concat(stacks[service.saved_stack] or list{}, name)
+      end
+    end
+  end
+  return stacks
+end
+
+-- → stack → its services that cannot start before app/restore has brought their data back
+function lib.list_waiting_stacks(s) return once(s, find_waiting_stacks) end
+
+-- The other services of such a stack often fail without their database.
+function lib.awaits_restore(s, name) return lib.list_waiting_stacks(s)[s.services[name].saved_stack or ""] ~= nil end
+
+-- Leaves out the services that only their data can start.
+function lib.without_waiting(s, names)
+  return filter(lib.without_held(s, names), function(name) return not lib.awaits_restore(s, name) end)
+end
+
+-- Whether app/restore releases this entry of lib.list_held.
+function lib.is_released_by_restore(s, held)
+  return held.services[1] ~= nil and all(held.services, function(name) return s.services[name].saved_stack ~= nil end)
 end
 
 function lib.advise(held) return "Restore the data on " .. held.name .. ". Then run on a manager: " .. held.command end

@@ -97,13 +97,19 @@ local function name_of(names, engines, id, addresses)
   return (not theirs or address.same_host(theirs, addresses[id])) and name or nil
 end
 
--- Sets `shared_host` in all records that share their host name with another record.
-local function mark_shared(records)
-  local first = {}
+-- Sets `shared_host` and `alias`, so that no label names two machines. A new machine can have taken the name of a lost one.
+local function mark_shared(records, names, engines)
+  local first, users = {}, {}
   for id, r in pairs(records) do
-    local other = r.host and first[r.host]
+    local other, host = r.host and first[r.host], address.host_key(r.addr)
     if other then r.shared_host, records[other].shared_host = true, true end
     if r.host then first[r.host] = id end
+    if host then users[host] = (users[host] or 0) + 1 end
+  end
+  for _, r in pairs(filter(records, function(one) return not one.name end)) do
+    local host = address.host_key(r.addr)
+    if r.host and engines[r.host] then r.shared_host = true end
+    r.alias = host and users[host] == 1 and names.hosts[host] == nil and address.host(r.addr) or nil
   end
 end
 
@@ -129,7 +135,7 @@ local function read_nodes(names, engines, raw)
     if not nodes[n.ID].name then nodes[n.ID].version = n.Description and n.Description.Engine and
       n.Description.Engine.EngineVersion end
   end
-  mark_shared(nodes)
+  mark_shared(nodes, names, engines)
   for id, n in pairs(nodes) do
     n.why = ghost_why(engines, id, n)
     n.ghost = n.why ~= nil
@@ -164,7 +170,7 @@ local function read_managers(names, engines, main)
     -- 20.10.24). The old member has no vote any more.
     if record and (record.Status or {}).State == "down" and e and e.answers and e.node_id and not mine then managers[id].reachability = "unreachable" end
   end
-  mark_shared(managers)
+  mark_shared(managers, names, engines)
   return managers
 end
 
@@ -291,6 +297,7 @@ local function run(ctx)
   lib.recount(s, found.why or main and votes(main))
   s.leader, s.quorum.held, s.quorum.watched, s.quorum.wiped = leader, found.held, found.watched, found.wiped
   library "swarm/wiped".mark(s)
+  library "swarm/heirs".read_former_names(ctx, s)
   if main then
     local elections = library "swarm/elections"
     s.quorum.elections, s.quorum.unknown_for = elections.count(ctx, engines, main), elections.unknown_for(ctx, engines, main)

@@ -5,6 +5,6 @@ return wait {
   wait_for = "swarm.has_quorum(state.swarm) and swarm.workers_ready(state.swarm)",
   effect = { swarm = "${{ swarm.after_workers_ready(state.swarm) }}" },
   every = "2s",
-  timeout = "1m",
+  timeout = "2m", -- a worker picks among its old managers at random, with pauses of up to 8 s
   message = "Waiting until every node whose engine answers has connected to the managers.",
 }

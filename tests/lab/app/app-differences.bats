@@ -197,13 +197,23 @@ load app
 	use_site node1 'untested: [web], project: store'
 	ends 0 'run app/test-restore --yes'
 	ends 5 'run app/restore --yes --discard node1'
-	ends 1 'resume last --done former --yes' 'project: shop'
+	ends 1 "$(find_next)" 'project: shop'
 	use_site node1 'untested: [web]'
 	ends 5 'run app/restore --yes --discard node1'
 	follow_to 0
 	same $'order\nupload\nmedium\nKEY=1' docker_on node1 exec shop-web-1 /busybox cat /{data,uploads,media}/file /settings
 	same 'compose.yaml uploads web.env' on node1 "ls $folder | xargs"
 	back_up
+}
+
+@test "a backup of release 0.9.0 restores" {
+	rm -r "$repository"
+	on node1 cp /usr/bin/busybox /run
+	tar -C "$QUORATE_LAB" -xf "$root/tests/released/0.9.0/app-backup.tar.gz"
+	use_site node1 'untested: [web]'
+	ends 5 'run app/restore --yes --discard node1'
+	follow_to 0
+	same $'order\nupload\nmedium\nKEY=1' docker_on node1 exec shop-web-1 /busybox cat /{data,uploads,media}/file /settings
 }
 
 @test "a site's copy of the backup of release 0.8.0 works" {

@@ -166,11 +166,20 @@ load stack
 	renew node2
 	sed -i '/^  node1:/d; s/^  node3:/  node1:/' "$QUORATE_LAB/site.yaml"
 	repair='repair --yes --approve swarm/restore --approve app/restore --approve swarm/clean-nodes'
-	ends 5 "$repair --attest $(address_of node1):untried" former
+	ends 0 "$repair --attest $(address_of node1):untried" 'the former node1'
 	[[ $(said "$screen") != *'differs from the plan'* ]]
-	ends 0 'resume last --done former --yes'
-	ends 0 "$repair"
 	same '3 3 3' ask_shop node3 audit
+}
+
+@test "a backup of a stack from release 0.9.0 restores" {
+	rm -r "$repository"
+	tar -C "$QUORATE_LAB" -xf "$root/tests/released/0.9.0/stack-backup.tar.gz"
+	for node in node1 node2; do on "$node" cp /usr/bin/busybox /run; done
+	docker_on node1 swarm init --advertise-addr "$(address_of node1)"
+	use_site 'node1, node2' 'restore_check: {}'
+	ends 5 'run app/restore --yes'
+	follow_to 0
+	for node in node1 node2; do same "$node" cat "$QUORATE_LAB/$node/data/volumes/shop_data/_data/file"; done
 }
 
 @test "a prune deletes the parts with their head, and a backup without a part is named" {

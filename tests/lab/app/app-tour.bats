@@ -5,6 +5,7 @@
 
 bats_require_minimum_version 1.5.0
 load ../scenario
+load ../repair
 load app
 
 @test "a project is backed up, tested, started, and repaired on an empty machine" {
@@ -94,7 +95,7 @@ load app
 	back_up "$folder/uploads" shop_reports
 	lose node1
 	use_site 'node1, node2'
-	ends 0 'run app/restore --yes --attest node1 --discard node1'
+	true_facts='(lost|data):node1' repairs 4 app/restore
 	is_whole node2 5
 	same $'the-token-of-the-shop\ngreen' in_web node2 cat /run/secrets/token /colour
 	same May on node2 docker run --rm -v shop_reports:/data lab/sleep cat /data/month

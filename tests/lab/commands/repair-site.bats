@@ -19,7 +19,7 @@ setup() {
 	lab_need
 	hosts_up 3 pg_createcluster etcd etcdctl
 	lab_need
-	ETCD_PROGRAMS='' lost=node1 shared='ETCD_PROGRAMS version name port config data'
+	ETCD_PROGRAMS='' true_facts=lost:node1 shared='ETCD_PROGRAMS version name port config data'
 	for node in $(hosts); do configure_etcd "$node"; done
 	each 'systemctl enable --quiet --now --no-block etcd'
 	install_cluster

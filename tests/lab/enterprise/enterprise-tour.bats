@@ -6,6 +6,7 @@
 # bats file_tags=medium
 bats_require_minimum_version 1.5.0
 load ../scenario
+load ../repair
 
 setup_file() {
 	lab_claim "$QUORATE"
@@ -52,10 +53,10 @@ stop_database() { docker_on "$1" stop "$(docker_on "$1" ps -qf name=dtr-rethinkd
 	until_ 60 has_replicas 3
 }
 
-@test "repair-replicas replaces a damaged replica" {
+@test "a person's repair replaces a damaged replica" {
 	"$lab" corrupt node4
 	until_ 60 has_replicas 2
-	completes dtr/repair-replicas
+	repairs 2 dtr/repair-replicas
 	has_replicas 3
 }
 

@@ -16,7 +16,7 @@ setup() {
 	"$lab" enterprise ucp
 	"$lab" enterprise dtr node4 node5 node6
 	echo 'inputs: { swarm/recover-quorum: { grace: 5s, replacements: 5m } }' >>"$QUORATE_LAB/site.yaml"
-	lost='node2 node3' shared=backup backup=
+	true_facts='lost:node[23]' shared=backup backup=
 }
 
 lose_machines() {

@@ -5,6 +5,7 @@
 # bats file_tags=medium
 bats_require_minimum_version 1.5.0
 load ../scenario
+load ../repair
 load ../hosts
 load etcd
 
@@ -43,10 +44,10 @@ starts() { each 'systemctl show --value -p InvocationID etcd' | xargs -n 1 | sor
 	is_repaired
 }
 
-@test "start starts a stopped member" {
+@test "a person's repair starts a stopped member" {
 	stop node3
 	until_ 20 ctl node1 endpoint health
-	completes etcd/start
+	repairs 1 etcd/start
 	is_repaired
 }
 

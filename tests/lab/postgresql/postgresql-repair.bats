@@ -12,13 +12,11 @@ load ../repair
 load postgresql
 
 decide() { entry "$1" postgresql/failover || echo; }
-questions() { said "$1" | grep -c 'Enter to stop'; }
 
 # repair would first start the primary, but not one that would begin a restore.
 lose_primary_for_good() { as_postgres node1 "touch $data/recovery.signal" && lose_primary_now; }
 
 @test "one repair fails over and brings the old primary back" {
-	lost=
 	lose_primary_for_good
 	repair_start first
 	repair_ends first
@@ -28,7 +26,6 @@ lose_primary_for_good() { as_postgres node1 "touch $data/recovery.signal" && los
 }
 
 @test "after kill -9 before and after the promotion, the next repair asks once and continues" {
-	lost=
 	confirm_for 10s
 	lose_primary_for_good
 	QUORATE=${OLD_QUORATE:-$QUORATE} repair_start 1

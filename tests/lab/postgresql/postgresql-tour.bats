@@ -5,6 +5,7 @@
 # bats file_tags=medium
 bats_require_minimum_version 1.5.0
 load ../scenario
+load ../repair
 load ../hosts
 load ../crash
 load ../primary
@@ -28,9 +29,9 @@ starts() { for node in "$@"; do sql "$node" 'select pg_postmaster_start_time()';
 	works node1
 }
 
-@test "start starts the crashed primary" {
+@test "a person's repair starts the crashed primary" {
 	lose_primary_now
-	completes postgresql/start --input node=node1
+	repairs 1 postgresql/start
 	until_ 30 led_by node1
 	works node1
 }

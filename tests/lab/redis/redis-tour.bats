@@ -5,6 +5,7 @@
 # bats file_tags=medium
 bats_require_minimum_version 1.5.0
 load ../scenario
+load ../repair
 load ../hosts
 load ../primary
 load redis
@@ -34,10 +35,10 @@ setup() {
 	works node1
 }
 
-@test "start starts the stopped primary with its data" {
+@test "a person's repair starts the stopped primary with its data" {
 	on node1 "systemctl stop $unit"
 	until_ 10 same 'down alone alone' roles
-	completes redis/start --input node=node1
+	repairs 1 redis/start
 	until_ 30 led_by node1
 	works node1
 }

@@ -16,13 +16,9 @@ setup() {
 	deploy_stack node1
 	"$lab" kill node2 node3
 	until_ 60 eval "! docker_on node1 node ls"
-	lost='node2 node3'
+	true_facts='lost:node[23]'
 }
 teardown() { lab_evidence; }
-
-decide() {
-	if [[ $1 = *'Look again'* ]]; then entry "$1" 'show the plan' || echo; else echo -; fi
-}
 
 @test "after kill -9 before and after the force, the next repair continues" {
 	replace node2 node3

@@ -5,6 +5,7 @@
 # bats file_tags=medium
 bats_require_minimum_version 1.5.0
 load ../scenario
+load ../repair
 load ../crash
 load ../journey
 
@@ -24,11 +25,11 @@ teardown() { lab_evidence; }
 is_healthy() { until_ 60 cli_shows 'node1 node2 node3' && one_leader && same '' ghosts; }
 has_left() { [[ $(raft_state "$1") = inactive* ]]; }
 
-@test "recover-quorum forces a new cluster, and joins two empty machines" {
+@test "a person's repair forces a new cluster, and joins two empty machines" {
 	"$lab" kill node2 node3
 	replace node2 node3
 	until_ 60 no_quorum node1
-	completes swarm/recover-quorum --input grace=1s
+	repairs 2 swarm/recover-quorum
 	is_healthy
 }
 

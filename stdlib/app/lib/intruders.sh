@@ -1,0 +1,1 @@
+../../../runbooks/app/scripts/lib/intruders.sh
