@@ -150,13 +150,6 @@ const char *attest_unmarked(struct arena *a, const char *word) {
     return len > mark && !strcmp(word + len - mark, attest_untried_mark) ? arena_strndup(a, word, len - mark) : word;
 }
 
-const char *attest_host_of(struct arena *a, const char *address) {
-    const char *colon = address ? strrchr(address, ':') : NULL;
-    if (address && *address == '[')
-        return arena_strndup(a, address + 1, strcspn(address + 1, "]"));
-    return colon && strchr(address, ':') == colon ? arena_strndup(a, address, (size_t)(colon - address)) : address;
-}
-
 const struct val *attest_spell_fix(struct arena *a, const struct site *s, const struct val *fix) {
     const struct val *members = val_get(fix, "attest");
     const char *untried = NULL;

@@ -52,8 +52,6 @@ const char *attest_names(struct arena *a, const struct site *s, const struct val
 
 /* Returns a word of --attest without attest_untried_mark. */
 const char *attest_unmarked(struct arena *a, const char *word);
-/* Returns the host of "10.0.0.1:2377" or "[fd00::1]:2377". Returns each other address unchanged, also NULL. */
-const char *attest_host_of(struct arena *a, const char *address);
 
 /* Returns the fix with the machines of its `attest` in the form of attest_names. The advice names the untried ones. */
 const struct val *attest_spell_fix(struct arena *a, const struct site *s, const struct val *fix);

@@ -192,8 +192,8 @@ static bool add_entry(struct look *k, const struct def *d, const char *layer, co
     f.is_cause = val_get_bool(d->decl, "is_cause", false);
     f.is_choice = val_get_bool(d->decl, "is_choice", false);
     f.only_before_loss = val_get_bool(v, "only_before_loss", false);
-    f.explains_outage = f.fault && val_get_bool(v, "explains_outage", false);
-    f.is_cause |= f.explains_outage;
+    f.explains = f.fault && val_len(val_get(v, "explains")) ? val_get(v, "explains") : NULL;
+    f.is_cause |= f.explains != NULL;
     f.is_lasting = val_get_bool(v, "is_lasting", false);
     f.awaits = val_get_str(val_get(v, "wait"), "text", NULL);
     f.patience_ms = duration_or(val_get_str(val_get(v, "wait"), "timeout", NULL), 0);
@@ -311,14 +311,25 @@ static bool is_outage(const struct look *k, const struct finding *f) {
     return val_get_bool(f->def->decl, "is_outage", is_system && !has_quorum);
 }
 
+/* Gives a layer the place just before another one, unless it comes earlier. */
+static void move_before(struct look *k, const char *layer, const char *other, bool is_urgent) {
+    for (struct finding *f = k->list; f < k->list + k->n; f++) {
+        const bool is_later = is_urgent != f->is_urgent ? is_urgent : layer_cmp(k->ld->lib, f->place, other) > 0;
+        if (is_later && !strcmp(f->layer, layer)) {
+            f->place = other;
+            f->is_urgent = is_urgent;
+        }
+    }
+}
+
 static void describe_layers(struct look *k) {
-    struct map *outages = map_new(k->arena), *urgent = map_new(k->arena), *needs = map_new(k->arena);
+    struct map *outages = map_new(k->arena), *faulty = map_new(k->arena), *needs = map_new(k->arena);
     for (size_t i = 0; i < k->n; i++) {
         const struct finding *f = &k->list[i];
         if (f->fault && !map_get(outages, f->layer) && is_outage(k, f))
             map_put(outages, f->layer, k);
-        if (f->explains_outage)
-            map_put(urgent, f->layer, k);
+        if (f->fault)
+            map_put(faulty, f->layer, k);
         if (!map_get(needs, f->layer)) {
             map_put(needs, f->layer, map_new(k->arena));
             layer_add_needs(k->ld->lib, f->layer, map_get(needs, f->layer));
@@ -327,18 +338,25 @@ static void describe_layers(struct look *k) {
     for (size_t i = 0; i < k->n; i++) {
         struct finding *f = &k->list[i];
         f->is_outage = map_get(outages, f->layer) != NULL;
-        f->comes_first = map_get(urgent, f->layer) != NULL;
-        f->is_urgent = f->is_outage || f->comes_first;
+        f->is_urgent = f->is_outage;
+        f->place = f->layer;
         f->needs = map_get(needs, f->layer);
     }
+    for (const struct finding *f = k->list; f < k->list + k->n; f++)
+        for (size_t i = 0; i < val_len(f->explains); i++) {
+            const char *other = val_cstr(val_at(f->explains, i));
+            if (other && map_get(faulty, other))
+                move_before(k, f->layer, other, map_get(outages, other) != NULL);
+        }
 }
 
 static int by_layer(const void *a, const void *b, void *lib) {
     const struct finding *x = a, *y = b;
     if (x->is_urgent != y->is_urgent)
         return y->is_urgent - x->is_urgent;
-    if (x->comes_first != y->comes_first)
-        return y->comes_first - x->comes_first;
+    const int place = layer_cmp(lib, x->place, y->place), own = !strcmp(x->place, x->layer) - !strcmp(y->place, y->layer);
+    if (place || own)
+        return place ? place : own;
     const int layer = layer_cmp(lib, x->layer, y->layer), file = strcmp(x->def->file, y->def->file);
     if (layer || x->fault != y->fault)
         return layer ? layer : y->fault - x->fault;

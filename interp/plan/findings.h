@@ -21,10 +21,11 @@ struct finding {
     bool fault;               /* false: a warning */
     bool is_cause;            /* other faults of the layer can be its symptoms */
     bool is_outage;           /* a fault of this layer stops its work. false: the layer has only lost redundancy */
-    bool comes_first;         /* the layer has a fault with `explains_outage` */
-    bool is_urgent;           /* this, or an outage */
+    const struct val *explains; /* a list of the layers whose faults can follow from this one, or NULL */
+    const char *place;        /* for the order: `layer`, or the layer that it explains and precedes */
+    bool is_urgent;           /* `place` has an outage */
     bool is_application;      /* the layer is an entry of `health` */
-    bool is_choice, only_before_loss, is_lasting, explains_outage; /* see quorate doc finding */
+    bool is_choice, only_before_loss, is_lasting; /* see quorate doc finding */
     const struct map *needs;  /* keys: the layers that `layer` depends on */
     const char *what;
     const struct val *evidence; /* a list of texts, or NULL */

@@ -71,9 +71,9 @@ cases:
     happen:
       found:
         swarm.services.shop_db:
-          { mode: replicated, desired: 1, running: 0, spread: {}, has_data: true, saved_stack: shop,
+          { mode: replicated, desired: 1, running: 0, spread: {}, has_data: true, saved_by: shop,
             problems: [{ kind: blocked, tasks: 1, what: its volume waits for its data }] }
-    expect: { exit: 11, message: The stack shop waits for the data of shop_db }
+    expect: { exit: 11, message: shop waits for a node with the data of shop_db }
 
   - name: workers and tasks that do not return to the only manager are reported
     set: *only

@@ -33,7 +33,6 @@ local exceptions = {
   -- These texts are scripts that actions run.
   { "stdlib/swarm/lib/folder_exchange.lua", "rm -rf" },
   { "stdlib/swarm/lib/engine_control.lua", "rm -rf" },
-  { "stdlib/app/lib/blocks.lua", "docker volume rm" },
   { "stdlib/app/actions/stop.lua", "xargs -r docker rm" },
   { "stdlib/app/actions/finish.lua", "restore/data restore/quorate" },
 }

@@ -756,16 +756,17 @@ test("missing chains of iptables need a restart of the engine, and an earlier ro
 end)
 
 test("a fault after an update of the tasks gets a rollback, which comes before the restore of its stack", function()
-  local function find(update, image)
+  local function find(update, image, homes)
     local s = observe(failures("rejected", "No such image: web:2"),
                       { update = update, previous = { ContainerSpec = { Image = image } } })
-    s.services.web.saved_stack = "shop"
+    s.services.web.saved_by, s.services.web.has_data, s.services.web.homes = "shop", true, homes
     return swarm.tasks_missing.when({ swarm = s }, ago(0))[1]
   end
   for _, update in ipairs{ { State = "paused", StartedAt = ago(9000) }, { State = "completed", StartedAt = ago(60) } } do
     local found = find(update, "web:1")
     same("web", found.fix.inputs.roll_back[1])
-    same(true, found.explains_outage)
+    same("shop", found.explains[1])
+    same("web", find(update, "web:1", list{}).fix.inputs.roll_back[1], "a typo in a constraint loses no data")
     has(table.concat(found.evidence), "Check the name of the image")
     lacks(table.concat(found.evidence), "docker service rollback")
   end

@@ -203,7 +203,7 @@ static bool suggest_ways(struct repair *r, const struct option *options, size_t 
     const bool explains_ways = !lacks_only_approval && (is_choice || fix_advice(a, options->way));
     const char *cheaper = describe_cheaper(r);
     if (cheaper && !explains_ways && !is_choice)
-        repair_suggest(r, arena_printf(a, "%s After your own repair:", cheaper), NULL);
+        repair_suggest_after_work(r, arena_printf(a, "%s After your own repair:", cheaper));
     if (lacks_only_approval) { /* its plan shows all other decisions */
         const bool ok = take_option(r, options, ret);
         ret->has_cheaper = true;

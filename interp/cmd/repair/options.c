@@ -192,3 +192,17 @@ void repair_suggest(struct repair *r, const char *advice, const struct val *word
                                        typed.opt.ignore_run ? " --ignore-run" : "");
     next_add(r->arena, r->next, advice, suggestion_with(r->arena, command, words));
 }
+
+/* The person can bring a lost machine back, and its attestation would then be false. */
+void repair_suggest_after_work(struct repair *r, const char *advice) {
+    const char *layer = val_get_str(r->seen, "layer", r->app->opt.cluster);
+    struct decision *all = r->decisions;
+    r->decisions = arena_array(r->arena, struct decision, r->ndecisions + 1);
+    for (size_t i = 0; i < r->ndecisions; i++) {
+        r->decisions[i] = all[i];
+        if (layer && !all[i].is_discard && map_get(all[i].left, layer))
+            r->decisions[i].word = NULL;
+    }
+    repair_suggest(r, advice, NULL);
+    r->decisions = all;
+}

@@ -81,7 +81,7 @@ static void describe_fault(struct app *c, const struct diagnosis *d, const struc
     val_map_set(a, seen, "causes", causes);
     val_map_set(a, seen, "repairs", first->repairs);
     val_map_set(a, seen, "is_outage", val_bool(a, first->is_outage || d->has_outage));
-    val_map_set(a, seen, "explains_outage", val_bool(a, first->explains_outage && !first->is_outage));
+    val_map_set(a, seen, "explains", val_bool(a, first->explains && !first->is_outage));
     val_map_set(a, seen, "has_other", val_bool(a, has_other));
     val_map_set(a, seen, "is_first_try", val_bool(a, first->is_first_try));
     val_map_set(a, seen, "is_harmless", val_bool(a, first->is_accepted && !first->has_loss));
@@ -118,6 +118,7 @@ static void keep_look(struct repair *r, struct app *c, struct diagnosis *d) {
     if (!d->anything)
         val_map_set_text(c->arena, seen, "fault", "nothing was probed");
     const struct val *values = diagnosis_values(c->arena, d);
+    goals_update(r, c, values);
     if (c->site->nhealth)
         val_map_set(c->arena, seen, "values", values);
     val_map_set_text(c->arena, seen, "untested", diagnosis_untested(c, d));
@@ -315,11 +316,7 @@ static void end_with_fault(struct repair *r) {
         r->why = arena_printf(a, "%sNo runbook can repair this now%s",
                               r->has_done_all ? "quorate has done all that it can. " : "",
                               is_shown ? "." : arena_printf(a, ": %s", val_get_str(r->seen, "fault", "")));
-        /* The person can bring a lost machine back, and its attestation would then be false. */
-        for (struct decision *d = r->decisions; layer && d < r->decisions + r->ndecisions; d++)
-            if (!d->is_discard && map_get(d->left, layer))
-                d->word = NULL;
-        repair_suggest(r, "After your own repair:", NULL);
+        repair_suggest_after_work(r, "After your own repair:");
     }
 }
 
@@ -330,7 +327,7 @@ int cmd_repair(struct app *c) {
                        .incomplete = val_map_new(a), .ended = val_map_new(a), .promoted = val_map_new(a),
                        .next = val_list_new(a), .left_out = val_list_new(a), .taken = map_new(a), .spent = map_new(a),
                        .awaited = val_map_new(a), .finished = val_map_new(a), .leaderless = map_new(a),
-                       .addresses = map_new(a)};
+                       .addresses = map_new(a), .goals = val_map_new(a)};
     secrets_keep(c);
     if (!app_language(c))
         return app_report(c);

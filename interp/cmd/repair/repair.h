@@ -59,7 +59,7 @@ struct repair {
     /* The last look: follow_describe, and `run`, which is unfinished. `causes`: layer → fault, for the first fault and for the
      * layers that it needs. `is_harmless`: the plan of `fix` has no loss. `watch`: the first fault as in plan/fault.h. `repairs`:
      * those of its finding. `has_other`: another fault has a runbook. `wait`: {text, ms}, if only time may be missing.
-     * `is_first_try`, `explains_outage`: as in struct finding.
+     * `is_first_try`: as in struct finding. `explains`: it does so, and is no outage itself.
      * `values`: see round_role.seen_parts. `untested`: see diagnosis_untested.
      * `has_symptom`: a finding has `is_symptom` */
     const struct val *seen;
@@ -74,7 +74,8 @@ struct repair {
     const char *settling;     /* the layer whose wait the screen has named, or NULL */
     /* the results */
     struct val *runs;       /* a list of {runbook, cluster, inputs, run, exit} */
-    struct val *incomplete; /* layer → whether its last run has missed a postcondition. See note_result */
+    struct val *incomplete; /* layer → whether its last run has missed a postcondition */
+    struct val *goals;      /* layer → {runbook, cluster, checks}: these postconditions */
     struct val *promoted;   /* cluster → the member that a round has made its primary */
     int status;
     bool has_done_all;      /* runs have ended, no outage is left, and no runbook repairs the remaining fault */
@@ -120,6 +121,8 @@ bool repair_read_options(struct repair *r);
 void repair_spend_inputs(struct repair *r, const struct task_of_round *task);
 /* Adds a command to r->next: the user's command line, without the decisions that have ended, and with these words. */
 void repair_suggest(struct repair *r, const char *advice, const struct val *words);
+/* Suggests the same repair, for the time after the work that the advice names. */
+void repair_suggest_after_work(struct repair *r, const char *advice);
 void repair_add_option(struct repair *r, struct val *words, const char *option, const char *value);
 /* Adds --cluster if an input or a discard for this layer can fit other clusters. */
 void repair_add_cluster(struct repair *r, struct val *words, const char *layer);
@@ -141,6 +144,13 @@ const char *approval_of_plan(struct repair *r, struct app *c, const struct task_
 const char *approval_to_show(struct arena *a, const char *runbook);
 /* Returns the values of --approve that the next command still needs. added: its new options. */
 const struct val *approvals_left(struct repair *r, const struct val *added, bool keeps_spent);
+
+/* ---- goals.c ---- */
+
+/* checks: the false postconditions of the run that has just ended, or NULL. */
+void goal_miss(struct repair *r, const struct task_of_round *task, const struct val *checks);
+/* values: the parts of the state in the newest look. */
+void goals_update(struct repair *r, struct app *c, const struct val *values);
 
 /* ---- setbacks.c ---- */
 

@@ -3,7 +3,6 @@
 #include "plan/attest.h"
 #include "plan/discard.h"
 #include "plan/losses.h"
-#include "runbook/site/health.h"
 #include "session/locks/lock.h"
 #include "session/picture.h"
 #include "session/prepare/prepare.h"
@@ -385,6 +384,7 @@ static void watch_run(struct screen *s, const struct event *e, const struct run 
     if (o->task->cluster)
         note_promotion(r, o->task->cluster, map_get(run->state, o->task->cluster));
     o->is_complete = !val_get(e->data, "step");
+    goal_miss(r, o->task, o->is_complete ? run->checks : NULL);
     o->is_signalled |= run->stopping && !run_is_outdated(run);
     o->message = arena_strdup(r->arena, val_get_str(e->data, "message", ""));
     o->waiver = arena_shell_word(r->arena, run_waiver(r->arena, run));
@@ -464,22 +464,13 @@ static enum round_end end_outdated(const struct round *o) {
     return ROUND_STOPPED;
 }
 
-/* The goal of a family's run can need a later round, as restored services need their data. The next look then judges
- * this family. The postconditions of a cluster can test more than its findings, so they count until its own next round. */
-static void note_result(struct repair *r, const char *layer, int status, bool is_incomplete) {
-    for (size_t i = 0; !status && i < val_len(r->incomplete); i++)
-        if (!site_layer(r->app->site, r->incomplete->map.pairs[i].key))
-            val_map_set(r->arena, r->incomplete, r->incomplete->map.pairs[i].key, val_bool(r->arena, false));
-    val_map_set(r->arena, r->incomplete, layer, val_bool(r->arena, is_incomplete));
-}
-
 static enum round_end end_round(const struct round *o, int status, bool is_interrupted) {
     struct repair *r = o->repair;
     const struct task_of_round *task = o->task;
     /* Another fault can be the reason for a false postcondition. */
     const bool is_incomplete = status == EXIT_POSTCONDITION && o->is_complete;
     const bool is_outdated = status == EXIT_MOVED && o->role.outdated.why;
-    note_result(r, task->layer, status, is_incomplete);
+    val_map_set(r->arena, r->incomplete, task->layer, val_bool(r->arena, is_incomplete));
     const bool is_over = !status || (is_incomplete && (!task->way || !val_len(o->named)));
     if (is_over && o->role.approval)
         map_put(r->spent, o->role.approval, r);

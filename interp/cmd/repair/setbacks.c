@@ -17,7 +17,7 @@ static bool is_local(const struct repair *r) {
 static bool is_only_cheaper(const struct repair *r, bool has_failed) {
     const char *runbook = val_get_str(val_at(val_get(r->seen, "repairs"), 0), "runbook", "");
     const bool has_other_choice = r->app->opt.approve_runbooks.n && !repair_chooses(r, runbook);
-    return val_get_bool(r->seen, "explains_outage", false) && (has_failed || has_other_choice);
+    return val_get_bool(r->seen, "explains", false) && (has_failed || has_other_choice);
 }
 
 const struct val *setback_fixes(struct repair *r, const struct task_of_round *task, const struct val *named) {

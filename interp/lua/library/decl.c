@@ -236,7 +236,7 @@ static const struct field finding_fields[] = {
      "A runbook also gets each of the fix's `offered_inputs` that it declares. Its first input of the type node gets `member`. "
      "With `wait` = { text, timeout }, quorate repair first waits for this event, such as 'the end of the election'. "
      "With `is_lasting = true`, it does not wait after a run for the fault to end by itself. "
-     "With `explains_outage = true`, its repair comes before the outages of other layers, which do not depend on its success. "
+     "`explains` lists clusters whose faults can follow from it. Its repair comes first, but they do not need its success. "
      "After a warning with `wait`, it ends with 0 only if the warning ends in time. "
      "`fix` can also be a list. quorate then uses the first fix that applies. An optional second result is a list of "
      "texts about facts that the finding could not check", NULL, NULL},

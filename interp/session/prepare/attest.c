@@ -31,12 +31,20 @@ static void add_name(struct names *all, const char *label, const char *word) {
     all->items[all->n++] = (struct name){label, word};
 }
 
+/* "10.0.0.1:2377" → "10.0.0.1", "[fd00::1]:2377" → "fd00::1". Returns an address unchanged if it has neither a port nor brackets. */
+static const char *without_port(struct arena *a, const char *addr) {
+    const char *colon = addr ? strrchr(addr, ':') : NULL;
+    if (addr && *addr == '[')
+        return arena_strndup(a, addr + 1, strcspn(addr + 1, "]"));
+    return colon && strchr(addr, ':') == colon ? arena_strndup(a, addr, (size_t)(colon - addr)) : addr;
+}
+
 static void add_member(void *ud, const struct member_names *m) {
     struct names *all = ud;
     add_name(all, m->label, m->label);
     add_name(all, m->label, m->host);
     add_name(all, m->label, m->id);
-    add_name(all, m->label, attest_host_of(all->arena, m->address));
+    add_name(all, m->label, without_port(all->arena, m->address));
 }
 
 /* Collects the names of all machines in the site and in the state. state: NULL if nothing was observed yet. */
@@ -139,7 +147,7 @@ static void note_attempts(struct app *c, struct site_node *n) {
     for (size_t i = 0; i < 2 + val_len(n->hosts); i++) {
         const char *host = i < 2 ? own[i] : val_cstr(val_at(n->hosts, i - 2));
         for (struct map_iter it = map_iter(c->task_world.contacted); host && map_next(&it);) {
-            if (!attest_same_name(attest_host_of(c->arena, it.key), attest_host_of(c->arena, host)))
+            if (!attest_same_name(without_port(c->arena, it.key), without_port(c->arena, host)))
                 continue;
             has_failed |= *(const char *)it.value != 0;
             has_answered |= !*(const char *)it.value;

@@ -61,11 +61,11 @@ function blocks.list_volumes(spec)
   end), function(mount) return { stack = stack, service = spec.Name, name = mount.Source, target = mount.Target } end)
 end
 
--- → stack → what its cluster excludes
+-- → stack → { cluster, exclude }
 function blocks.list_covered(ctx)
   local stacks = {}
   for name, cluster in pairs(filter(ctx.site.clusters or {}, function(one) return one.system == "app" end)) do
-    stacks[cluster.with.project or name] = cluster.with.exclude or list{}
+    stacks[cluster.with.project or name] = { cluster = name, exclude = cluster.with.exclude or list{} }
   end
   return stacks
 end
@@ -79,7 +79,7 @@ end
 -- The results of list_volumes that a backup has. `covered`: from list_covered.
 function blocks.select_covered(covered, volumes)
   return filter(volumes, function(volume)
-    return covered[volume.stack or ""] ~= nil and not is_excluded(volume, covered[volume.stack])
+    return covered[volume.stack or ""] ~= nil and not is_excluded(volume, covered[volume.stack].exclude)
   end)
 end
 

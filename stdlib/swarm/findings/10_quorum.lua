@@ -33,7 +33,7 @@ local function with_restore(found, state, now)
   local advice, fix, backup = leaderless.restore_advice(state, now)
   found.advice, found.fix, found.evidence[#found.evidence + 1] = advice, fix, backup
   -- app/restore would create a new swarm, without the other services and secrets of this backup.
-  found.explains_outage = backup ~= nil and library "swarm/applications".use_engines(state) or nil
+  found.explains = backup and library "swarm/applications".list_clusters(state)
   return list{ found }
 end
 

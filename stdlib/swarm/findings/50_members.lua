@@ -162,7 +162,7 @@ local function describe_waiting(s, names, is_due)
   end
   local found = { what = names_text(names) .. plural(#names, " is", " are") .. " in no swarm, and can take the place of " ..
                     plural(#names, "a lost node", "lost nodes"), evidence = take(evidence, 10), fix = reset(names),
-                  explains_outage = has_manager and repairs.precedes_restore(s) or nil }
+                  explains = has_manager and repairs.list_waiting_clusters(s) or nil }
   if is_due then
     found.what = "A run has taken " .. names_text(names) .. " out of the swarm, and has not joined " ..
       plural(#names, "it", "them") .. " again"
@@ -262,12 +262,12 @@ findings.stale_record = finding {
         r[#r + 1] = repairs.with_replacement(s, {
           what = "The manager " .. name .. " has left the swarm, but still counts for the quorum",
           evidence = list{ tostring(n.why), "node ID " .. id },
-          explains_outage = swarm.can_join(s, name) and repairs.precedes_restore(s) or nil })
+          explains = swarm.can_join(s, name) and repairs.list_waiting_clusters(s) or nil })
       elseif heirs.all(s)[id] and n.in_raft then
         r[#r + 1] = repairs.with_replacement(s, {
           what = "The manager " .. name .. " is not available, and " .. heirs.all(s)[id] .. " can take its place",
           evidence = list{ "It had the name " .. (n.former or n.host) .. ", and the site has another machine for this name" },
-          explains_outage = heirs.waits(s, id) and repairs.precedes_restore(s) or nil })
+          explains = heirs.waits(s, id) and repairs.list_waiting_clusters(s) or nil })
       elseif heirs.all(s)[id] and not is_covered then
         r[#r + 1] = { what = "The swarm still lists " .. name .. ", which " .. heirs.all(s)[id] .. " has replaced",
                       evidence = list{ "node ID " .. id }, fix = clean, advice = not clean and not_yet or nil }

@@ -182,7 +182,7 @@ findings.tasks_missing = finding {
           "old version. To keep the new one, correct it with docker service update" ..
           (cause and ". " .. cause.next or ""))
         found.advice, found.fix = nil, { runbook = "swarm/repair-services", inputs = { roll_back = updated } }
-        found.explains_outage = any(updated, function(name) return services[name].saved_stack ~= nil end)
+        found.explains = map(filter(map(updated, function(name) return services[name] end), "saved_by"), "saved_by")
       elseif health.is_stuck(first) then
         found.advice, found.fix = nil, { runbook = "swarm/repair-services" }
       elseif health.can_restart(first) then

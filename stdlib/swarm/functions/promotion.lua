@@ -163,7 +163,7 @@ promotion.services_with_lost_tasks = func {
   summary = "services_with_lost_tasks(swarm, before) → the names of the underreplicated services that run fewer tasks than in " ..
     "`before` (from running_tasks)",
   call = function(s, before)
-    return library "swarm/waiting_data".without_waiting(s, keys(filter(before, function(n, name)
+    return library "swarm/waiting_data".without_homeless(s, keys(filter(before, function(n, name)
       local service = s.services[name]
       return service ~= nil and service.running < n and health.lacks_tasks(service)
     end)))

@@ -52,8 +52,8 @@ returning.describe_waiting_data = func {
   call = function(s)
     local by_hand = filter(waiting_data.list_held(s), function(x) return not waiting_data.is_released_by_restore(s, x) end)
     local stacks = values(map(waiting_data.list_waiting_stacks(s), function(names, stack)
-      return "The stack " .. stack .. " waits for the data of " .. library "common/text".few_names(names) .. ". " ..
-        suggest("repair") .. " restores it."
+      return stack .. " waits for a node with the data of " .. library "common/text".few_names(names) .. ". To continue: " ..
+        suggest("repair")
     end))
     return table.concat(concat(map(by_hand, function(x) return x.text .. ". " .. waiting_data.advise(x) end), stacks), "\n")
   end,

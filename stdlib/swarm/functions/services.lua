@@ -104,7 +104,8 @@ services.describe_new_failures = func {
   summary = "describe_new_failures(swarm, before) → a sentence about the services with a fault that run fewer tasks than in " ..
     "`before` (from steady_tasks), or \"\". Without `before`, each service that lacks tasks because of a fault counts",
   call = function(s, before)
-    local names = filter(waiting_data.without_waiting(s, health.survey(s).lacking), function(name)
+    local without = before and waiting_data.without_homeless or waiting_data.without_waiting
+    local names = filter(without(s, health.survey(s).lacking), function(name)
       local service = s.services[name]
       return (not before or service.running < (before[name] or 0)) and any(health.problems(service), health.is_fault)
     end)

@@ -9,7 +9,8 @@ local function list_members(state)
   for _, name in ipairs(keys(state)) do
     local part = seen(state, name)
     for node, member in pairs(type(part) == "table" and seen(part, "is_solo") and part.members or {}) do
-      found[#found + 1] = { node = node, is_replaced = memory.is_replaced(member), stack = (member.value or {}).stack }
+      found[#found + 1] = { cluster = name, node = node, is_replaced = memory.is_replaced(member),
+                            stack = (member.value or {}).stack }
     end
   end
   return found
@@ -28,8 +29,9 @@ function applications.explain_engines(state)
   end)
 end
 
-function applications.use_engines(state)
-  return any(list_members(state), function(member) return state.swarm.engines[member.node] ~= nil end)
+-- The clusters with a member that has an engine.
+function applications.list_clusters(state)
+  return map(filter(list_members(state), function(member) return state.swarm.engines[member.node] ~= nil end), "cluster")
 end
 
 -- The warning for check --live about the services whose local volumes are in no backup of quorate, or nil.

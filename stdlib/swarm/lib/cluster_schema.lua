@@ -64,7 +64,7 @@ local one_swarm = {
                         description = "its local volumes and folders; only set if a join can start a task" },
     awaits_node = evidence(flag("it has data, and runs with too few tasks, is global, or is scaled to 0")),
     stack_volumes = evidence{ type = "list", description = "in a stack: its local volumes, as { stack, service, name, target }" },
-    saved_stack = evidence(text("its stack, if a cluster of the system app has the backups")),
+    saved_by = evidence(text("the cluster of the system app that has the backups of its stack")),
     failed_update = evidence{ type = "map", description = "set if a rollback can help", keys = {
       began = text("time of the update"), image = text("the previous image, if it was another one") } },
     may_stay_down = evidence(flag("its restart condition can leave a task down that a stop has ended")),

@@ -10,9 +10,10 @@ local function is_lost(s, id, n)
   return not n.name and n.state ~= "ready" and not (s.managers[id] and swarm_lib.is_available(s.managers[id]))
 end
 
+-- Clones share their host name, so it proves nothing about a member.
 local function find_namesake(s, host)
   if s.engines[host] then return host end
-  local names = keys(filter(s.engines, function(e) return e.host == host end))
+  local names = keys(filter(s.engines, function(e, name) return e.host == host and swarm.can_join(s, name) end))
   return not names[2] and names[1] or nil
 end
 

@@ -33,10 +33,10 @@ function lib.waiting_machines(s)
   return filter(keys(names), function(name) return swarm.can_join(s, name) end)
 end
 
--- The value for `explains_outage` of a finding about an empty machine in the place of a manager. app/restore would join it as a
+-- The value for `explains` of a finding about an empty machine in the place of a manager. app/restore would join it as a
 -- worker, which cannot become a manager without a stop of its tasks.
-function lib.precedes_restore(s)
-  return any(filter(seen(s, "services") or {}, "saved_stack"), library "swarm/health".lacks_tasks) or nil
+function lib.list_waiting_clusters(s)
+  return values(map(filter(filter(seen(s, "services") or {}, "saved_by"), library "swarm/health".lacks_tasks), "saved_by"))
 end
 
 -- Gives a finding the fix that replaces a manager, or the advice that must come first. If UCP is installed, UCP's runbook is

@@ -70,7 +70,7 @@ function lib.read(ctx, view, given)
   local covered, blockable = blocks.list_covered(ctx), {}
   for name, entry in pairs(given.services) do
     local stack = (view.services[entry.id].Spec.Labels or {})["com.docker.stack.namespace"]
-    entry.saved_stack = covered[stack or ""] and stack or nil
+    entry.saved_by = (covered[stack or ""] or {}).cluster
     for _, volume in ipairs(blocks.select_covered(covered, entry.stack_volumes or list{})) do blockable[volume.name] = true end
     local is_needed = entry.homes or entry.awaits_node or entry.running == 0
     for volume, mount in pairs(is_needed and mounts[name] or {}) do wanted[volume] = mount end

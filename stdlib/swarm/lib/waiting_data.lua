@@ -207,34 +207,47 @@ function lib.without_held(s, names)
   return filter(names, function(name) return not any(holds, function(held) return is_affected(s, held, name) end) end)
 end
 
+-- A drained node and a wrong update also leave a service without a node, but its data is still there.
+local function has_lost_its_node(s, service)
+  if service.failed_update or not placement.lacks_node(s, service) then return false end
+  return service.homes[1] ~= nil or not any(s.nodes, function(n, id) return placement.may_fit(service, n, id) end)
+end
+
 local function find_waiting_stacks(s)
   local stacks, holds = {}, nil
-  for name, service in pairs(filter(seen(s, "services") or {}, "saved_stack")) do
+  for name, service in pairs(filter(seen(s, "services") or {}, "saved_by")) do
     if service.has_data and health.lacks_tasks(service) then
       holds = holds or lib.list_held(s)
       local is_blocked = any(health.problems(service), function(p) return p.kind == "blocked" end)
-      if is_blocked or placement.lacks_node(s, service) or any(holds, function(held) return is_affected(s, held, name) end) then
-        stacks[service.saved_stack] = concat(stacks[service.saved_stack] or list{}, name)
+      if is_blocked or has_lost_its_node(s, service) or any(holds, function(held) return is_affected(s, held, name) end) then
+        stacks[service.saved_by] = concat(stacks[service.saved_by] or list{}, name)
       end
     end
   end
   return stacks
 end
 
--- → stack → its services that cannot start before app/restore has brought their data back
+-- → cluster → the services of its stack that cannot start before app/restore has brought their data back
 function lib.list_waiting_stacks(s) return once(s, find_waiting_stacks) end
 
 -- The other services of such a stack often fail without their database.
-function lib.awaits_restore(s, name) return lib.list_waiting_stacks(s)[s.services[name].saved_stack or ""] ~= nil end
+function lib.awaits_restore(s, name) return lib.list_waiting_stacks(s)[s.services[name].saved_by or ""] ~= nil end
 
 -- Leaves out the services that only their data can start.
 function lib.without_waiting(s, names)
   return filter(lib.without_held(s, names), function(name) return not lib.awaits_restore(s, name) end)
 end
 
+-- The same for a comparison with an earlier time, at which the other services of such a stack have worked.
+function lib.without_homeless(s, names)
+  return filter(names, function(name)
+    return not contains(lib.list_waiting_stacks(s)[s.services[name].saved_by or ""] or {}, name)
+  end)
+end
+
 -- Whether app/restore releases this entry of lib.list_held.
 function lib.is_released_by_restore(s, held)
-  return held.services[1] ~= nil and all(held.services, function(name) return s.services[name].saved_stack ~= nil end)
+  return held.services[1] ~= nil and all(held.services, function(name) return s.services[name].saved_by ~= nil end)
 end
 
 function lib.advise(held) return "Restore the data on " .. held.name .. ". Then run on a manager: " .. held.command end
