@@ -51,9 +51,9 @@ mesh_works() {
 	for node in node1 node2; do same $'node1\nnode2' ask_vip_twice "$node" || return; done
 }
 
-# Prints the arguments of the first command below NEXT.
+# Prints the arguments of the last command below NEXT. An earlier one is for a person who repairs by hand.
 next_command() {
-	said "$1" | sed -n '/^NEXT/,$p' | sed -z 's/\\\n//g' | grep -oP -m 1 'quorate \Krepair.*'
+	said "$1" | sed -n '/^NEXT/,$p' | sed -z 's/\\\n//g' | grep -oP 'quorate \Krepair.*' | tail -n 1
 }
 
 # An engine that leaves can keep a network, so that its join fails. The screen then prints the command for its restart.

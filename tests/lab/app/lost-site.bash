@@ -9,7 +9,7 @@ is_lost() { [[ " ${lost[*]} " = *" $1 "* ]]; }
 # choose_journey SEED: half of the journeys lose all managers. Each loses the machine of the database.
 choose_journey() {
 	local node share
-	RANDOM=$((16#$(md5sum <<<"$1" | cut -c 1-7)))
+	RANDOM=$((16#$(md5sum <<<$(($1 + 4)) | cut -c 1-7))) # so CI, with the seed 1, loses three managers and their addresses
 	pick managers 1 3 3 3 5
 	pick workers 0 1 2
 	((managers < 5 || workers < 2)) || workers=1
