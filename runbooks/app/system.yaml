@@ -43,7 +43,7 @@ parse: app.parse_member(value.rows, cluster.name, cluster.with)
 leads: value.runs
 follows: never
 down: value.runs == false
-position: value.has_data and 1 or 0
+position: value.root and (value.has_data and 1 or 0)   # a failed `parse` proves no empty member
 history: '"app"'
 confirm: 500ms                             # no member takes over by itself
 

@@ -37,7 +37,7 @@ local function role_of(answer, is_lost)
   if holds(facts.down) then return "down", not answer.ok and failure_of(answer) or nil end
   if leads then return "leading" end
   if not answer.ok and not follows then return "unknown", failure_of(answer) end
-  for _, key in ipairs(follows and { "leads" } or { "parse", "leads", "follows", "down" }) do
+  for _, key in ipairs(follows and { "leads" } or { "leads", "follows", "down" }) do
     if facts[key] and facts[key].error then return "unknown", "'" .. key .. "' failed: " .. facts[key].error, "expression" end
   end
   if follows then return "following" end

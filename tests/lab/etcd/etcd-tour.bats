@@ -47,7 +47,7 @@ starts() { each 'systemctl show --value -p InvocationID etcd' | xargs -n 1 | sor
 @test "a person's repair starts a stopped member" {
 	stop node3
 	until_ 20 ctl node1 endpoint health
-	repairs 1 etcd/start
+	repairs 2 etcd/start # a stop can be maintenance, so a menu comes first
 	is_repaired
 }
 

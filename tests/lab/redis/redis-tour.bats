@@ -38,7 +38,7 @@ setup() {
 @test "a person's repair starts the stopped primary with its data" {
 	on node1 "systemctl stop $unit"
 	until_ 10 same 'down alone alone' roles
-	repairs 1 redis/start
+	repairs 2 redis/start # a stop can be maintenance, so a menu comes first
 	until_ 30 led_by node1
 	works node1
 }
