@@ -83,6 +83,7 @@ struct plan_line {
     bool is_shipped;          /* the runbook of the step comes with quorate */
     bool holds;               /* the condition of the wait_for is true already */
     bool fails;               /* the step is predicted to fail. `why` has the reason */
+    bool is_partial;          /* with `fails`: its runbook does its work, and only misses a postcondition */
     bool may_not_fail;        /* with `fails` or `mistake`: the run can avoid the reason */
     const char *mistake;      /* see step_mistake; or NULL */
     const char *unread;       /* its `if`, `unless` or list reads a fact that could not be observed: the reason; or NULL */

@@ -106,6 +106,7 @@ static struct result predict_group(struct prediction *w, const struct frame *f, 
     item_enter(&w->agenda, it);
     const enum outcome end = predict_inside(w, inner, it);
     const char *broken = end == OUT_OK && it->rb ? false_postcondition(w, inner, it) : NULL;
+    w->lines[at].is_partial = broken != NULL;
     if (broken)
         return predict_failure(w, at, arena_printf(w->arena, "a postcondition of its runbook is false afterwards (exit %d): %s",
                                                    EXIT_POSTCONDITION, broken), f->known);

@@ -294,7 +294,8 @@ static struct vetted plan_and_explore(struct attempt *t, struct prepared *p) {
         return after_error(t, err);
     const char *why = plan_refusal(t->arena, plan_with(t->arena, p->plan, p->explored));
     const struct plan_problem *failure = plan_failure(t->arena, p->plan);
-    why = !why && failure && failure->kind == PROBLEM_FAILURE ? failure->text : why; /* the vetter may lack a probe */
+    /* The vetter may lack a probe. And a partial repair is better than none. */
+    why = !why && failure && failure->kind == PROBLEM_FAILURE && !failure->line->is_partial ? failure->text : why;
     why = t->is_open && !is_conclusive(p) ? NULL : why;
     explored_free(p->explored);
     t->attests = p->plan->attests;
