@@ -194,6 +194,7 @@ static bool add_entry(struct look *k, const struct def *d, const char *layer, co
     f.only_before_loss = val_get_bool(v, "only_before_loss", false);
     f.explains = f.fault && val_len(val_get(v, "explains")) ? val_get(v, "explains") : NULL;
     f.is_cause |= f.explains != NULL;
+    f.keeps_working = !val_get_bool(v, "is_outage", true);
     f.is_lasting = val_get_bool(v, "is_lasting", false);
     f.awaits = val_get_str(val_get(v, "wait"), "text", NULL);
     f.patience_ms = duration_or(val_get_str(val_get(v, "wait"), "timeout", NULL), 0);
@@ -308,7 +309,7 @@ static bool is_outage(const struct look *k, const struct finding *f) {
     for (const struct condition *c = k->to->conditions; c < k->to->conditions + k->to->nconditions; c++)
         has_quorum |= is_quorum(c) && c->holds && !strcmp(c->layer, f->layer);
     const bool is_system = layer_exists(k->ld->lib, f->layer); /* an old backup is not an outage */
-    return val_get_bool(f->def->decl, "is_outage", is_system && !has_quorum);
+    return !f->keeps_working && val_get_bool(f->def->decl, "is_outage", is_system && !has_quorum);
 }
 
 /* Gives a layer the place just before another one, unless it comes earlier. */

@@ -23,6 +23,7 @@ struct finding {
     bool is_outage;           /* a fault of this layer stops its work. false: the layer has only lost redundancy */
     const struct val *explains; /* a list of the layers whose faults can follow from this one, or NULL */
     const char *place;        /* for the order: `layer`, or the layer that it explains and precedes */
+    bool keeps_working;       /* this entry has `is_outage = false` */
     bool is_urgent;           /* `place` has an outage */
     bool is_application;      /* the layer is an entry of `health` */
     bool is_choice, only_before_loss, is_lasting; /* see quorate doc finding */

@@ -237,6 +237,7 @@ static const struct field finding_fields[] = {
      "With `wait` = { text, timeout }, quorate repair first waits for this event, such as 'the end of the election'. "
      "With `is_lasting = true`, it does not wait after a run for the fault to end by itself. "
      "`explains` lists clusters whose faults can follow from it. Its repair comes first, but they do not need its success. "
+     "`is_outage = false` overrides the key of the finding. "
      "After a warning with `wait`, it ends with 0 only if the warning ends in time. "
      "`fix` can also be a list. quorate then uses the first fix that applies. An optional second result is a list of "
      "texts about facts that the finding could not check", NULL, NULL},

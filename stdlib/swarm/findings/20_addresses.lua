@@ -83,6 +83,7 @@ findings.wrong_address = finding {
     if is_refused and (#managers > 0 or s.others) then found.advice = advise_old_addresses(s, names, managers) end
     if not is_certain then found.advice = lib.sentences{ moves.other_network_advice, found.advice } end
     found.evidence = #found.evidence > 0 and found.evidence or nil
+    found.is_outage = not (has_quorum(s) and count(s.nodes) == 1) -- an only node needs no address to run its tasks
     return list{ found }
   end,
 }
