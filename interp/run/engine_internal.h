@@ -7,6 +7,7 @@
 #include "run/events/fold.h"
 #include "run/exec.h"
 #include "run/fault_watch.h"
+#include "runbook/parts.h"
 #include "steps/keys.h"
 
 struct live;
@@ -210,11 +211,6 @@ struct evaluated live_check_runbook(struct live *l, bool post);
 struct plan_check live_check_preconditions(struct live *l, bool only_lasting);
 /* Returns the nearest runbook step around the item, or else the root item. */
 const struct item *home_of(const struct item *it);
-/* These functions add parts of the state to a set: name → const struct part *. */
-void parts_of_expr(struct loader *ld, const struct runbook *rb, const struct expr *e, struct map *set); /* the parts that the expression reads */
-void parts_of_changes(const struct runbook *rb, const struct def *d, struct map *set); /* the parts that the action declares in `changes` */
-void parts_of_effects(const struct runbook *rb, const struct step *st, struct map *set); /* the parts that the step's own `effect` changes */
-void parts_all(const struct runbook *rb, struct map *set); /* all parts of the runbook */
 
 /* ---- guards.c: `setup` and `always` ---- */
 

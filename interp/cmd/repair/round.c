@@ -1,4 +1,4 @@
-#include "cmd/repair/repair.h"
+#include "cmd/repair/round.h"
 
 #include "plan/attest.h"
 #include "plan/discard.h"
@@ -17,137 +17,8 @@
 #include <stddef.h>
 #include <string.h>
 
-struct round {
-    struct round_role role;
-    struct screen screen;
-    struct repair *repair;
-    const struct task_of_round *task;
-    struct app app;
-    struct val *harmless; /* path → whether its last question names no loss */
-    const char *run;      /* the ID, after the first record */
-    bool is_complete;     /* no step has failed */
-    bool is_signalled;
-    bool has_plan_approval; /* --approve names the plan, and not only its runbook */
-    const struct val *named; /* the fixes that the end of the run has named, or NULL */
-    const char *message;     /* of this end */
-    const char *waiver;      /* for --approve, after this end */
-    const struct plan *shown; /* while the person decides about the machines of this plan; otherwise NULL */
-    bool has_begun;           /* the last of these answers has also approved the plan */
-    bool has_unmodelled;  /* a step of the plan has no effect in a rehearsal */
-};
-
-static struct round *round_of(const struct app *c) {
-    return (struct round *)c->round;
-}
-
-/* ---- the questions ---- */
-
-struct round_asker {
-    struct asker asker, *person;
-    struct round *round;
-};
-
-struct reply {
-    struct round *round;
-    struct question q;
-    const char *how;
-    bool covers_machine; /* the question is about the member's data in all of decisions_machine_layers */
-    answer_fn *done;
-    void *ud;
-};
-
-static void reply_yes(void *ud) {
-    const struct reply *k = ud;
-    k->done(k->ud, true, k->how);
-}
-
-/* The option --attest answers for each system of the machine, so it cannot stand for a weaker promise. */
-static const char *option_word(const struct round *o, const struct question *q) {
-    struct arena *a = o->repair->arena;
-    const struct val *member = val_map_with(a, NULL, q->attest, val_null());
-    const bool is_weaker = q->allows_return && !attest_site_allows_return(o->app.site, member);
-    return is_weaker ? NULL : attest_names(a, o->app.site, member);
-}
-
-static void keep_decision(void *ud, bool yes, const char *how) {
-    const struct reply *k = ud;
-    struct round *o = k->round;
-    struct repair *r = o->repair;
-    const struct question *q = &k->q;
-    if (yes && q->attest && !q->disk)
-        decision_add(r, (struct decision){.word = option_word(o, q), .member = q->attest, .is_typed = true,
-                                          .is_for_untried = q->is_untried, .allows_return = q->allows_return}, o->task->layer);
-    if (yes && k->covers_machine)
-        (void)decisions_discard_machine(r, (struct decision){.member = q->discard, .is_typed = true});
-    else if (yes && q->discard)
-        decision_add(r, (struct decision){.member = q->discard, .layer = o->task->layer, .is_discard = true, .is_typed = true},
-                     o->task->layer);
-    r->has_named_site |= yes && q->word && !strcmp(how, "terminal");
-    o->has_begun = yes && q->begins && (q->attest || q->discard);
-    k->done(k->ud, yes, yes && !strcmp(how, ANSWER_YES) ? ANSWER_REPAIR_APPROVED : how); /* the run has --approve as --yes */
-}
-
-/* Returns the source of a yes, or NULL. --approve needs no code here: the run has it as --yes. */
-static const char *find_answer(struct round *o, const struct question *q) {
-    const struct decision *d = decision_use(o->repair, o->task->layer, q, NULL);
-    if (d && d->is_typed)
-        return "terminal, for an earlier run of this repair";
-    if (d)
-        return d->is_discard ? "--discard" : "--attest";
-    if (o->task->outdated.why && !strcmp(q->path, "lock.minority"))
-        return "repair, which only ends the run";
-    const bool is_approval = !q->attest && !q->discard && !q->fact;
-    const bool is_harmless = val_get_bool(o->harmless, q->path, !strcmp(q->path, "plan.changed"));
-    const bool has_yes = o->repair->app->opt.yes && !o->task->is_foreign;
-    const enum grade grade = is_harmless ? q->grade : GRADE_RISK;
-    return is_approval && decide(grade, false, has_yes) == DECISION_CONTINUE ? "repair --yes" : NULL;
-}
-
-/* Whether the loss of this member's machine concerns the layer of the round, and others of its kind. */
-static bool is_one_of_several(const struct round *o, const char *member) {
-    const struct val *layers = decisions_machine_layers(o->repair, member);
-    return !o->repair->app->opt.cluster && val_len(layers) > 1 && val_get(layers, o->task->layer);
-}
-
-/* Whether the plan needs no decision after this question, which is about all its discards or all its attestations. */
-static bool is_last_decision(const struct plan *p, const struct question *q) {
-    if (!p || val_len(p->attests_later) || val_len(p->disks))
-        return false;
-    return q->discard || (q->attest && !val_len(p->discards));
-}
-
-static void ask(struct asker *asker, const struct question *q, answer_fn *done, void *ud) {
-    const struct round_asker *own = (struct round_asker *)asker;
-    struct app *c = &own->round->app;
-    struct repair *r = own->round->repair;
-    struct reply *k = arena_new_of(c->arena, struct reply);
-    *k = (struct reply){.round = own->round, .q = *q, .how = find_answer(own->round, q), .done = done, .ud = ud};
-    k->covers_machine = q->discard && decisions_have_attested(r, q->discard) && is_one_of_several(own->round, q->discard);
-    if (k->covers_machine && !k->how)
-        repair_say(r, LOOK_WARN, "ALL", arena_printf(c->arena, "Your answer counts for the data of %s on %s.",
-                   names_text(c->arena, decisions_machine_layers(r, q->discard)), q->discard));
-    if (r->has_named_site) { /* the person knows the site, so one answer is enough for each further plan */
-        k->q.word = NULL;
-        k->q.begins |= is_last_decision(own->round->shown, q);
-    }
-    if (own->round->has_plan_approval && !strcmp(q->path, "plan.changed")) {
-        k->q.grade = GRADE_RISK;
-        k->q.changed = true;
-    }
-    if (k->how)
-        loop_timer(c->loop, 0, reply_yes, k);
-    else
-        own->person->ask(own->person, &k->q, keep_decision, k);
-}
-
 static bool is_attested(const struct app *c, const char *member) {
     return decisions_have_attested(round_of(c)->repair, member);
-}
-
-static struct asker *wrap_asker(struct app *c, struct asker *person) {
-    struct round_asker *own = arena_new_of(c->arena, struct round_asker);
-    *own = (struct round_asker){.asker = {.ask = ask}, .person = person, .round = round_of(c)};
-    return &own->asker;
 }
 
 static int status_of_answer(struct app *c, const struct lock_waiting *w) {
@@ -251,7 +122,7 @@ static void suggest_whole_machine(struct app *c, const struct plan *p, const str
     const struct round *o = round_of(c);
     struct repair *r = o->repair;
     const char *lost = val_len(p->discards) == 1 ? p->discards->map.pairs[0].key : NULL;
-    if (!lost || p->refused || !is_one_of_several(o, lost) || !(val_get(members, lost) || decisions_have_attested(r, lost)))
+    if (!lost || p->refused || !round_is_one_of_several(o, lost) || !(val_get(members, lost) || decisions_have_attested(r, lost)))
         return;
     struct val *words = val_list_new(r->arena);
     if (!repair_approves(r, o->task->runbook))
@@ -503,7 +374,7 @@ enum round_end repair_run_round(struct repair *r, const struct task_of_round *ta
     struct round o = {.role = {.inputs = task->inputs, .how = is_approved ? "--approve" : ANSWER_YES, .screen = &o.screen,
                                .approval = task->approval, .fault = task->run ? NULL : val_get(r->seen, "watch"),
                                .seen_parts = val_get(r->seen, "values"), .outdated = task->outdated,
-                               .has_yes = task->is_agreed, .agree = agree, .wrap_asker = wrap_asker, .is_attested = is_attested},
+                               .has_yes = task->is_agreed, .agree = agree, .wrap_asker = round_asker, .is_attested = is_attested},
                       .screen = {.event = watch_run}, .repair = r, .task = task, .harmless = val_map_new(a)};
     struct app *c = &o.app;
     struct val *run = describe_task(a, task);

@@ -402,7 +402,7 @@ static void print_verdict(struct arena *a, const struct plan *p, const struct si
 static void print_failure(struct arena *a, const struct plan_problem *failure, struct style s, struct buf *out) {
     struct para t;
     para_begin(&t, out, s, 0, 2);
-    para_add(&t, LOOK_BAD, "WILL FAIL:");
+    para_add(&t, LOOK_BAD, failure->line && failure->line->is_partial ? "WILL BE INCOMPLETE:" : "WILL FAIL:");
     para_add_lines(&t, LOOK_PLAIN, arena_printf(a, " %s%s", failure->text, ends_sentence(failure->text) ? "" : "."));
     para_end(&t);
 }
