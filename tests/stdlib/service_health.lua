@@ -332,6 +332,17 @@ test("a missing bind path warns of an empty folder", function()
   has(told{ task(1, "ready", "ready", 1), task(1, "rejected", "shutdown", 5, { err = err }) }, "disk or share is mounted")
 end)
 
+test("a task that keeps the error of its pull is a fault at once, and needs a restart", function()
+  local err = 'failed to resolve reference "docker.io/late/app:1": failed to do request: Head ' ..
+    '"https://registry-1.docker.io/v2/late/app/manifests/1": dial tcp: lookup registry-1.docker.io on [::1]:53: read udp ' ..
+    '[::1]:48355->[::1]:53: read: connection refused' -- Docker Engine 29.10.2
+  local tasks = { task(2, "preparing", "running", 3, { err = err }) }
+  same("failed fault", judged(tasks))
+  has(told(tasks), "node2 does not have the image")
+  has(told(tasks), "Docker does not repeat the pull")
+  same("starting", judged{ task(2, "preparing", "running", 3, { err = "context canceled" }) })
+end)
+
 test("a task is starting at first, and hangs after five minutes and the time of its health check", function()
   same("starting", judged{ task(1, "preparing", "running", 200) })
   has(told{ task(2, "preparing", "running", 2400) }, "its task on node2 hangs in the state preparing (for 40 min)")

@@ -90,6 +90,19 @@ local function find_failed_pull(view, service, task, earlier)
   return known and known.kind == "image" and known or nil
 end
 
+-- Since Docker Engine 29.7, a task keeps the state "preparing" and the error of its pull if this error is temporary, as that of
+-- a DNS server. It never pulls again (Prepare in controller.go, see above; seen on 29.10.2). → the problem of its slot, or nil
+function lib.find_last_pull(view, service, task)
+  if task.Status.State ~= "preparing" or (task.Status.Err or "") == "" then return nil end
+  local function describe(nodes)
+    local known = errors.explain(view, service, task, nodes)
+    return known and known.kind == "image" and
+      { kind = "ended", what = known.what .. ", and Docker does not repeat the pull", before_restart = known.next,
+        next = known.next .. ". Then swarm/repair-services can restart the tasks" }
+  end
+  return describe(list{ "its node" }) and { key = task.Status.Err, describe = describe, evidence = list{ task } } or nil
+end
+
 -- → the problem of a slot, for `summarize` in tasks.lua. `earlier`: the last task of the slot that has ended, or nil.
 function lib.explain(view, service, task, earlier)
   local state, evidence = task.Status.State, list{ task }

@@ -143,7 +143,8 @@ function lib.explain(view, service, task, nodes, container_error)
              next = "If this path had data, first check that its disk or share is mounted: with a new, empty folder, the " ..
                "service starts WITHOUT ITS DATA. Otherwise put the file or folder there, or correct the mount of the service" }
   end
-  if image and task.Status.State == "rejected" and is_pull_error(err) then return failed_pull(name, image, nodes, err) end
+  local may_have_pulled = task.Status.State == "rejected" or task.Status.State == "preparing" and not container_error
+  if image and may_have_pulled and is_pull_error(err) then return failed_pull(name, image, nodes, err) end
   local port = used_port(err, where)
   if port then return port end
   local left = (container_error or lib.never_ran(task)) and stale.explain(view, service, task, err, where)

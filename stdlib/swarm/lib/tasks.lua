@@ -273,6 +273,8 @@ local function judge_slot(view, service, tasks, is_job, memo)
              evidence = list{ current },
              next = advice.bring_back(view, list{ node }) .. ", or wait until the swarm has replaced the task" }
   end
+  local unpulled = hanging.find_last_pull(view, service, current)
+  if unpulled then return unpulled end
   -- A new task can need the port or the reservation of the task that it replaces.
   local old = find(tasks, function(t) return t.Status.State == "running" and not is_wanted[t.DesiredState] and
                    ready_node(view, t) end)

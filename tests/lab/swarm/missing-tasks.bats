@@ -7,6 +7,9 @@ bats_require_minimum_version 1.5.0
 load ../scenario
 load ../crash
 
+# Since Docker Engine 29.7, a task is only rejected if its pull fails with another error than a temporary one of the DNS.
+late=127.0.0.1:1/late/app
+
 setup_file() {
 	lab_claim "$QUORATE"
 	crash_seed
@@ -20,7 +23,7 @@ setup_file() {
 	service port 1 --publish mode=host,published=8080,target=80
 	service full 9 --network small
 	IMAGE=shop/app:7 service noimage 1
-	IMAGE=late/app:1 service ended 1 --restart-max-attempts 1 --restart-delay 1s --constraint node.hostname==node1
+	IMAGE=$late:1 service ended 1 --restart-max-attempts 1 --restart-delay 1s --constraint node.hostname==node1
 	until_ 60 waits_for_causes
 	"$lab" mark
 }
@@ -37,8 +40,8 @@ service() {
 
 tasks_of() { docker_on node1 service ps --no-trunc --format '{{.DesiredState}} {{.CurrentState}} {{.Error}}' "$1"; }
 waits_for_causes() {
-	tasks_of zoned | grep -q 'no suitable node' && tasks_of port | grep -q 'already in use' && tasks_of noimage | grep -q 'No such image' &&
-		tasks_of full | grep -q 'New' && gave_up ended
+	tasks_of zoned | grep -q 'no suitable node' && tasks_of port | grep -q 'already in use' &&
+		tasks_of noimage | grep -qE 'No such image|failed to resolve' && tasks_of full | grep -q 'New' && gave_up ended
 }
 services_changed() { "$lab" changes | grep -v /volumes/ || true; }
 
@@ -53,7 +56,7 @@ explains() { flat "$1" | grep -qE -- "$2" || { echo "$1 does not contain: $2"; r
 	explains plan '8080/tcp[^:.]* proxy'
 	explains plan 'full: [^:]*small[^:]*10.77.0.0/29'
 	explains plan 'shop/app:7[^:.]* pull'
-	explains plan 'ended: [^:]*No such image: late/app:1[^:.]*restart policy'
+	explains plan 'ended: [^:]*(No such image:|failed to resolve).*late/app:1.*restart policy'
 	same "" services_changed
 }
 
@@ -71,7 +74,7 @@ explains() { flat "$1" | grep -qE -- "$2" || { echo "$1 does not contain: $2"; r
 
 @test "tasks that the restart policy does not start again are restarted if the input names their service" {
 	docker_on node1 service rm big port full noimage
-	docker_on node1 tag "$("$lab" image)" late/app:1
+	docker_on node1 tag "$("$lab" image)" "$late:1"
 	"$lab" mark
 	quorate_as ended run swarm/repair-services --yes --input services=ended --input patience=1s
 	exits ended 0
@@ -90,9 +93,11 @@ gave_up() { [[ $(tasks_of "$1" | grep -c '^Shutdown Rejected') = 2 ]]; }
 
 @test "each service is restarted once, although quorate is killed three times" {
 	local name
-	for name in mail shop; do IMAGE=late/app:2 service "$name" 1 --restart-max-attempts 1 --restart-delay 1s --constraint node.hostname==node1; done
+	for name in mail shop; do
+		IMAGE=$late:2 service "$name" 1 --restart-max-attempts 1 --restart-delay 1s --constraint node.hostname==node1
+	done
 	for name in mail shop; do until_ 60 gave_up "$name"; done
-	docker_on node1 tag "$("$lab" image)" late/app:2
+	docker_on node1 tag "$("$lab" image)" "$late:2"
 	run_killed swarm/repair-services --input services=mail,shop --input patience=1s
 	exits killed 0
 	nothing_left_for swarm/repair-services

@@ -71,7 +71,8 @@ no_finding_has() { ! findings_text | grep -E -- "$1"; }
 	service agent 'sleep 9999' --mode global --mount type=bind,source=/no/such/path,target=/x
 	service migrate 'exit 4' --mode replicated-job --restart-condition none
 	service full 'sleep 9999' --replicas 6 --network small
-	docker_on node1 service update -d --no-resolve-image --update-order stop-first --update-monitor 30s --image shop/typo:1 web >/dev/null
+	docker_on node1 service update -d --no-resolve-image --update-order stop-first --update-monitor 30s \
+		--image 127.0.0.1:1/shop/typo:1 web >/dev/null
 	until_ 90 same paused update_of web
 	until_ 90 has_tasks loop 3 '^Failed'
 	until_ 60 has_tasks agent 2 '^Rejected'
@@ -83,7 +84,7 @@ no_finding_has() { ! findings_text | grep -E -- "$1"; }
 	explains swarm.tasks_missing 'agent 0/2 .* /no/such/path .*node1 and node2'
 	explains swarm.tasks_missing 'job.* migrate 0/1 .*non-zero exit \(4\)'
 	explains swarm.tasks_missing 'full: .* small .*10\.77\.0\.0/29'
-	explains swarm.tasks_missing 'web: .*node[12].* shop/typo:1.* web: .*paused'
+	explains swarm.tasks_missing 'web: .*node[12].*/shop/typo:1.* web: .*paused'
 	no_finding_has 'seed|everywhere|init [01]/'
 }
 

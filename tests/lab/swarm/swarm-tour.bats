@@ -39,9 +39,9 @@ gave_up() { [[ $(task_states "$1" | grep -c '^Shutdown Rejected') = 2 ]]; }
 
 @test "repair-services starts a service that has given up" {
 	docker_on node1 service create -d --no-resolve-image --name late --restart-max-attempts 1 --restart-delay 1s \
-		--constraint node.hostname==node1 late/app:1
+		--constraint node.hostname==node1 127.0.0.1:1/late/app:1
 	until_ 60 gave_up late
-	docker_on node1 tag "$("$lab" image)" late/app:1
+	docker_on node1 tag "$("$lab" image)" 127.0.0.1:1/late/app:1
 	completes swarm/repair-services --input services=late --input patience=1s
 	tasks_run late 1
 }
