@@ -73,6 +73,17 @@ cases:
     inputs: *back
     expect: { verdict: refused, check: update-failed }
 
+  - name: a rollback that would start a service without its data is refused
+    set:
+      swarm.services.web.failed_update: { began: "2026-03-01T11:58:00Z", obstacle: it would move }
+    inputs: *back
+    expect: { verdict: refused, check: update-failed, message: because it would move }
+
+  - name: a rollback whose tasks do not stay up is no success
+    set: { <<: *updated, swarm.services.web.is_unproven: true }
+    inputs: *back
+    expect: { exit: 11, message: have not stayed up }
+
   - name: a rollback is never repeated, because this would bring the update back
     set: *updated
     inputs: { roll_back: [web, web] }

@@ -52,12 +52,8 @@ preconditions:
       ${{ table.concat(swarm.unknown_services(state.swarm, inputs.services), ', ') }}. To list the
       services, run docker service ls on a manager.
   - id: update-failed
-    check: >-
-      all(inputs.roll_back,
-      function(name) return (state.swarm.services[name] or {}).failed_update ~= nil end)
-    message: >-
-      Not each of these services has a fault after an update:
-      ${{ table.concat(inputs.roll_back, ', ') }}. To see their state, run docker service ps.
+    check: swarm.describe_refused_rollbacks(state.swarm, inputs.roll_back) == ""
+    message: ${{ swarm.describe_refused_rollbacks(state.swarm, inputs.roll_back) }}
   - id: tasks-missing
     check: not swarm.has_quorum(state.swarm) or swarm.missing_tasks(state.swarm) ~= ""
     message: All services run all their tasks, so there is nothing to repair.
@@ -84,6 +80,14 @@ steps:
         effect:
           swarm: ${{ swarm.after_tasks_restarted(state.swarm, item, "rollback_completed") }}
         on_failure: continue
+
+  - id: proof
+    title: Watch the tasks for a minute, because the old version can reject converted data
+    if: count(inputs.roll_back) > 0
+    wait_for: not swarm.awaits_proof(state.swarm, inputs.roll_back)
+    every: 3s
+    timeout: ${{ inputs.restart }}
+    on_failure: continue
 
   - id: patience
     title: Give the tasks time to start without a restart
@@ -125,3 +129,9 @@ postconditions:
       Some services have too few running tasks.
       ${{ swarm.missing_tasks(state.swarm) }}
     fix: ${{ swarm.restart_fix(state.swarm, inputs.services) }}
+  - id: rollback-holds
+    check: count(swarm.unproven_services(state.swarm, inputs.roll_back)) == 0
+    lasting: true
+    message: >-
+      The tasks of ${{ table.concat(swarm.unproven_services(state.swarm, inputs.roll_back), ", ") }}
+      have not stayed up after the rollback.

@@ -28,6 +28,8 @@ local exceptions = {
   { "stdlib/swarm/lib/placement.lua", "--constraint-add node.id==" },
   -- A person releases a hold, and the text says that the service then starts empty.
   { "stdlib/app/lib/services.lua", "--constraint-rm node.id==held" },
+  -- The volume is quorate's own placeholder, and the text says that the service then starts empty.
+  { "stdlib/swarm/lib/task_errors.lua", "placeholder on" },
   -- Docker refuses this while a service uses the network, and the advice creates it again.
   { "stdlib/swarm/lib/overlay_mtu.lua", "docker network rm" },
   -- These texts are scripts that actions run.

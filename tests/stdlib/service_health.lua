@@ -44,11 +44,12 @@ local function observe(tasks, o)
     if o.engine then o.engine(i, s.engines["node" .. i], s.nodes[n.ID]) end
   end
   local service = { ID = "s1", UpdatedAt = ago(o.changed or 9000), UpdateStatus = o.update, JobStatus = o.job,
-                    PreviousSpec = o.previous and { TaskTemplate = o.previous },
+                    PreviousSpec = o.previous and { Name = "web", TaskTemplate = o.previous },
                     Spec = { Name = "web", Mode = o.mode or { Replicated = { Replicas = 1 } }, TaskTemplate = template,
+                             Labels = o.labels,
                              EndpointSpec = { Ports = o.ports }, UpdateConfig = o.config, RollbackConfig = o.rollback } }
   local answers = { ["/services"] = list{ service, table.unpack(o.others or {}) }, ["/tasks"] = list(tasks),
-                    ["/networks"] = o.networks or list{} }
+                    ["/networks"] = o.networks or list{}, ["/secrets"] = o.secrets }
   local ctx = { now = function() return now * 1000 end, site = { clusters = o.clusters },
                 all = function(calls) return E.map(calls, function(f) return f() end) end }
   requests = list{}
@@ -325,6 +326,80 @@ test("a failing health check is named, and the rollback of its update comes befo
                     { update = { State = "paused", StartedAt = ago(60) } })
   has(text, "its health check fails") has(text, "{{json .State.Health}}")
   assert(text:find("docker service rollback web", 1, true) < text:find("--no-healthcheck web", 1, true), text)
+end)
+
+local function lose_node2(since)
+  return function(i, node) if i == 2 then node.Status.State, node.UpdatedAt = "down", ago(since) end end
+end
+
+-- The first fault, ten minutes after an update to web:2.
+local function after_update(state, tasks, o)
+  o = o or {}
+  o.update, o.previous = { State = state, StartedAt = ago(600) }, o.previous or { ContainerSpec = { Image = "web:1" } }
+  return swarm.tasks_missing.when({ swarm = observe(tasks, o) }, ago(0))[1]
+end
+local function offers_rollback(...) return ((after_update(...).fix or {}).inputs or {}).roll_back ~= nil end
+local function crash_loop() return { task(1, "ready", "ready", 1), crashed(45), crashed(35), crashed(25) } end
+local function unplaced() return { task(nil, "pending", "running", 300, { err = "no suitable node" }) } end
+local function pinned(name) return { Placement = { Constraints = list{ "node.hostname==" .. name } } } end
+
+test("an update explains only a fault in a stage that it has not passed", function()
+  local function lacks_image()
+    return { task(1, "ready", "ready", 1), task(1, "rejected", "shutdown", 5, { err = "No such image" }) }
+  end
+  for state, answers in pairs { updating = { true, true }, paused = { false, true }, completed = { false, false } } do
+    same(answers[1], offers_rollback(state, unplaced(), { template = pinned "typo" }), state)
+    same(answers[2], offers_rollback(state, lacks_image()), state)
+    same(true, offers_rollback(state, crash_loop()), state)
+  end
+end)
+
+test("a lost node explains a fault instead of the update, unless it was lost before and does not matter", function()
+  same(false, offers_rollback("updating", unplaced(), { template = pinned "node2", node = lose_node2(9000) }))
+  same(false, offers_rollback("completed", crash_loop(), { node = lose_node2(60) }))
+  same(true, offers_rollback("completed", crash_loop(), { node = lose_node2(9000) }))
+end)
+
+test("a crash loop keeps its rollback while a task runs", function()
+  local found = after_update("completed", { running(1, 1, 3), crashed(45), crashed(35), crashed(25) })
+  assert(found.wait and found.fix.inputs.roll_back)
+end)
+
+test("no rollback frees a service from its data, or needs a deleted secret", function()
+  local function version(image, template)
+    template.ContainerSpec = { Image = image, Mounts = list{ { Type = "volume", Source = "db", Target = "/db" } } }
+    return template
+  end
+  local function between(old, new) return { previous = version("web:1", old), template = version("web:2", new) } end
+  local found = after_update("paused", crash_loop(), between({}, pinned "node1"))
+  same(nil, found.fix)
+  has(found.advice, "WITHOUT ITS DATA")
+  same(true, offers_rollback("paused", crash_loop(), between(pinned "node1", pinned "node1")))
+  same(true, offers_rollback("paused", crash_loop(), between({}, {})))
+  local previous = { ContainerSpec = { Image = "web:1", Secrets = list{ { SecretID = "k1", SecretName = "key" } } } }
+  has(after_update("paused", crash_loop(), { previous = previous, secrets = list{} }).advice, "needs the secret key")
+  same(true, offers_rollback("paused", crash_loop(), { previous = previous, secrets = list{ { ID = "k1" } } }))
+end)
+
+test("a rollback is unproven until its tasks have run for a minute", function()
+  local function awaits(tasks)
+    return swarm.awaits_proof(observe(tasks, { update = { State = "rollback_completed", StartedAt = ago(100) } }), list{ "web" })
+  end
+  same(true, awaits{ running(1, 1, 20) })
+  same(true, awaits{ task(1, "ready", "ready", 1), crashed(25) })
+  same(false, awaits{ running(1, 1, 70) })
+  same(false, awaits(crash_loop()))
+end)
+
+test("a blocked volume explains a task that has failed before its mounts", function()
+  local function observed(options)
+    local mounts = list{ { Type = "volume", Source = "shop_db", Target = "/db" } }
+    return observe({ task(1, "ready", "ready", 1), task(1, "rejected", "shutdown", 5, { err = "No such image: web:2" }) },
+      { template = { ContainerSpec = { Image = "web:2", Mounts = mounts } }, labels = { ["com.docker.stack.namespace"] = "shop" },
+        on = { node1 = { ["/volumes/shop_db"] = { Options = options } } } }).services.web.problems[1].kind
+  end
+  same("blocked", observed{ device = "/proc/quorate-blocks-this-volume-until-app-restore/shop_db" })
+  same("image", observed{})
 end)
 
 test("a missing bind path warns of an empty folder", function()
@@ -773,7 +848,7 @@ test("a fault after an update of the tasks gets a rollback, which comes before t
     s.services.web.saved_by, s.services.web.has_data, s.services.web.homes = "shop", true, homes
     return swarm.tasks_missing.when({ swarm = s }, ago(0))[1]
   end
-  for _, update in ipairs{ { State = "paused", StartedAt = ago(9000) }, { State = "completed", StartedAt = ago(60) } } do
+  for _, update in ipairs{ { State = "paused", StartedAt = ago(9000) }, { State = "updating", StartedAt = ago(60) } } do
     local found = find(update, "web:1")
     same("web", found.fix.inputs.roll_back[1])
     same("shop", found.explains[1])
@@ -782,7 +857,7 @@ test("a fault after an update of the tasks gets a rollback, which comes before t
     lacks(table.concat(found.evidence), "docker service rollback")
   end
   same(nil, find({ State = "paused", StartedAt = ago(60) }, "web:2").fix, "only a restart")
-  same(nil, find({ State = "completed", StartedAt = ago(9000) }, "web:1").fix, "it has worked for hours")
+  same(nil, find({ State = "updating", StartedAt = ago(9000) }, "web:1").fix, "it has begun hours ago")
   same(nil, find({ State = "rollback_completed", StartedAt = ago(60) }, "web:1").fix, "this would bring the update back")
 end)
 

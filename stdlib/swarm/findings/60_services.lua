@@ -170,18 +170,22 @@ findings.tasks_missing = finding {
       local of_engine = find(health.causes(first), "restart")
       local restart = of_engine and restart_plan.fix(s, of_engine.nodes or {})
       local updated = filter(names, function(name) return services[name].failed_update ~= nil end)
+      local refusals = swarm.describe_refused_rollbacks(s, updated)
+      if may_have_recovered(first, now) then found.wait = { text = "the proof that its new task stays up", timeout = "75s" } end
       if all(names, function(name) return waiting_data.awaits_restore(s, name) end) then
-        found.is_lasting = true
+        found.is_lasting, found.wait = true, nil
       elseif restart then
         found.advice, found.fix, found.evidence[#found.evidence + 1] = nil, restart, of_engine.restart.otherwise
-      elseif may_have_recovered(first, now) then
-        found.wait = { text = "the proof that its new task stays up", timeout = "75s" }
       elseif updated[1] then
         local cause = find(health.causes(services[updated[1]]), function(p) return p.kind ~= "update" and p.next ~= nil end)
-        table.insert(found.evidence, "This has followed an update, so a rollback can help. Each further update loses the " ..
-          "old version. To keep the new one, correct it with docker service update" ..
-          (cause and ". " .. cause.next or ""))
-        found.advice, found.fix = nil, { runbook = "swarm/repair-services", inputs = { roll_back = updated } }
+        local correction = "correct it with docker service update" .. (cause and ". " .. cause.next or "")
+        if refusals == "" then
+          table.insert(found.evidence, "This has followed an update, so a rollback can help. Each further update loses the " ..
+            "old version. To keep the new one, " .. correction)
+          found.advice, found.fix = nil, { runbook = "swarm/repair-services", inputs = { roll_back = updated } }
+        else
+          found.advice = "This has followed an update. " .. refusals .. " Deploy a version that works, or " .. correction
+        end
         found.explains = map(filter(map(updated, function(name) return services[name] end), "saved_by"), "saved_by")
       elseif health.is_stuck(first) then
         found.advice, found.fix = nil, { runbook = "swarm/repair-services" }

@@ -73,7 +73,7 @@ services.tasks_may_start = func {
     return any(waiting_data.without_waiting(s, health.survey(s).lacking), function(name)
       local has_one_home = #(s.services[name].homes or {}) == 1 -- otherwise the next task can find its path on another node
       local is_blocked = any(health.problems(s.services[name]), function(p)
-        return p.kind == "blocked" or p.kind == "mount" and has_one_home
+        return p.kind == "blocked" or p.kind == "ended" or p.kind == "mount" and has_one_home
       end)
       return not (is_blocked or placement.lacks_node(s, s.services[name]))
     end)
@@ -93,9 +93,7 @@ services.steady_tasks = func {
   summary = "steady_tasks(swarm) → running_tasks without the services that restart in a loop, or nil if the services are unknown",
   call = function(s)
     if not (swarm.has_quorum(s) and seen(s, "services")) then return nil end
-    return filter(swarm.running_tasks(s), function(_, name)
-      return not any(health.problems(s.services[name]), function(p) return p.kind == "loop" end)
-    end)
+    return filter(swarm.running_tasks(s), function(_, name) return not health.is_looping(s.services[name]) end)
   end,
 }
 
@@ -224,9 +222,36 @@ services.describe_rollback = func {
   call = function(s, name)
     local service = s.services[name]
     local update, cause = service.failed_update or {}, find(health.causes(service), health.is_fault) or health.causes(service)[1]
-    return list{ cause and "Now " .. cause.what or "", update.image and "It gets the image " .. update.image .. " again" or "",
+    return list{ cause and "Now " .. cause.what or "",
+                 "It gets its settings from before " .. string.gsub(string.sub(update.began or "", 1, 16), "T", " ") .. " UTC" ..
+                   (update.image and ", with the image " .. update.image or ""),
                  service.has_data and "The new version can have converted its data, so keep a copy of the data first" or "",
-                 health.risks_data(service) and "A task that moves to another node STARTS WITHOUT ITS DATA" or "" }
+                 update.can_move and "A task that moves to another node STARTS WITHOUT ITS DATA" or "" }
+  end,
+}
+
+services.describe_refused_rollbacks = func {
+  summary = "describe_refused_rollbacks(swarm, names) → sentences about these services that quorate does not roll back, or \"\"",
+  call = function(s, names)
+    local sentences = list{}
+    for _, name in ipairs(names) do
+      local update = (s.services[name] or {}).failed_update
+      sentences[#sentences + 1] = not update and "No update explains a fault of " .. name .. "." or
+        update.obstacle and "quorate does not roll " .. name .. " back, because " .. update.obstacle .. "." or nil
+    end
+    return table.concat(sentences, " ")
+  end,
+}
+
+services.unproven_services = func {
+  summary = "unproven_services(swarm, names) → those of these services whose tasks have not stayed up since their rollback",
+  call = function(s, names) return filter(names, function(name) return (s.services[name] or {}).is_unproven end) end,
+}
+
+services.awaits_proof = func {
+  summary = "awaits_proof(swarm, names) → whether one of unproven_services is in no crash loop, so that it can still stay up",
+  call = function(s, names)
+    return any(swarm.unproven_services(s, names), function(name) return not health.is_looping(s.services[name]) end)
   end,
 }
 

@@ -65,8 +65,11 @@ local one_swarm = {
     awaits_node = evidence(flag("it has data, and runs with too few tasks, is global, or is scaled to 0")),
     stack_volumes = evidence{ type = "list", description = "in a stack: its local volumes, as { stack, service, name, target }" },
     saved_by = evidence(text("the cluster of the system app that has the backups of its stack")),
-    failed_update = evidence{ type = "map", description = "set if a rollback can help", keys = {
-      began = text("time of the update"), image = text("the previous image, if it was another one") } },
+    failed_update = evidence{ type = "map", description = "set if the last update explains a fault", keys = {
+      began = text("time of the update"), image = text("the previous image, if it was another one"),
+      can_move = flag("the old version has local data, and fits several nodes"),
+      obstacle = text("why quorate does not roll it back") } },
+    is_unproven = evidence(flag("after a rollback, its tasks have not yet run for a minute")),
     may_stay_down = evidence(flag("its restart condition can leave a task down that a stop has ended")),
     has_data = evidence(flag("it writes to a local volume or to a folder of its machine")),
     overlay = flag("the tasks use a network of the swarm, or the routing mesh"),

@@ -96,9 +96,9 @@ function lib.find_last_pull(view, service, task)
   if task.Status.State ~= "preparing" or (task.Status.Err or "") == "" then return nil end
   local function describe(nodes)
     local known = errors.explain(view, service, task, nodes)
-    return known and known.kind == "image" and
-      { kind = "ended", what = known.what .. ", and Docker does not repeat the pull", before_restart = known.next,
-        next = known.next .. ". Then swarm/repair-services can restart the tasks" }
+    if not known or known.kind ~= "image" then return known end
+    return { kind = "ended", what = known.what .. ", and Docker does not repeat the pull", before_restart = known.next,
+             next = known.next .. ". Then swarm/repair-services can restart the tasks" }
   end
   return describe(list{ "its node" }) and { key = task.Status.Err, describe = describe, evidence = list{ task } } or nil
 end

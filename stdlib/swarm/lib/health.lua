@@ -68,11 +68,15 @@ function health.judge(service)
   return is_done and "finished" or "healthy", false
 end
 
+function health.is_looping(service)
+  return service.problems ~= nil and any(health.problems(service), function(p) return p.kind == "loop" end)
+end
+
 -- Whether a wait for the tasks of this service must continue. A job can run for hours, so no wait includes jobs.
 function health.lacks_tasks(service)
   if service.mode == "job" then return false end
   if service.running < service.desired and count_missing(service) > 0 then return true end
-  return service.problems ~= nil and any(health.problems(service), function(p) return p.kind == "loop" end)
+  return health.is_looping(service)
 end
 
 -- A text such as "web 3/4".

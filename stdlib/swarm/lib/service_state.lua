@@ -1,6 +1,6 @@
 -- Builds state.swarm.services from the answers of a manager, for the probe swarm.cluster.
 
-local swarm_lib, tasks_of, health = library "swarm", library "swarm/tasks", library "swarm/health"
+local swarm_lib, tasks_of, rollbacks = library "swarm", library "swarm/tasks", library "swarm/rollbacks"
 local scheduler, subnets, volumes = library "swarm/scheduler", library "swarm/subnets", library "swarm/volumes"
 local lib = {}
 
@@ -52,27 +52,6 @@ local function is_restart_paused(service)
          (new.ContainerSpec or {}).Image == (old.ContainerSpec or {}).Image
 end
 
--- A task can also fail after the update's monitor period, which is 5 s by default. Later, other causes are more likely.
-local suspect_ms = 3600 * 1000
-
-local function describe_template(spec)
-  local template = copy(spec.TaskTemplate or {})
-  template.ForceUpdate = nil
-  return json.encode(template)
-end
-
--- → `failed_update`, if the service has a fault after an update of its tasks
-local function find_failed_update(view, service, entry)
-  local status, old = service.UpdateStatus or {}, service.PreviousSpec
-  local began = swarm.parse_time(status.StartedAt)
-  local is_suspect = status.State == "paused" or
-    contains({ "updating", "completed" }, status.State or "") and began and view.now - began < suspect_ms
-  if not (old and is_suspect and select(2, health.judge(entry))) then return nil end
-  if describe_template(old) == describe_template(service.Spec) then return nil end
-  local image = (old.TaskTemplate.ContainerSpec or {}).Image
-  return { began = status.StartedAt, image = image ~= (service.Spec.TaskTemplate.ContainerSpec or {}).Image and image or nil }
-end
-
 -- The engine's ServiceStatus is not used, because it also counts tasks on nodes that are down (seen on Docker Engine 20.10.24).
 local function describe(view, service)
   local mode, template = service.Spec.Mode or {}, service.Spec.TaskTemplate or {}
@@ -98,7 +77,8 @@ local function describe(view, service)
     local n = scheduler.count_unsuitable(view, service, r.spread)
     r.unsuitable_nodes = n > 0 and n or nil
   end
-  r.failed_update = r.mode ~= "job" and find_failed_update(view, service, r) or nil
+  r.failed_update = r.mode ~= "job" and rollbacks.find_failed_update(view, service, r) or nil
+  r.is_unproven = rollbacks.is_unproven(view, service, r) or nil
   return r
 end
 
@@ -126,8 +106,9 @@ local function node_access(ctx, manager, engines, nodes)
   end
   function access.list_networks(node_id)
     if node_id and select(2, engine_of(node_id)) ~= manager then return access.ask(node_id, "/networks") end
-    return get(manager, "/networks", 20)
+    return access.list_objects("/networks")
   end
+  function access.list_objects(path) return get(manager, path, 20) end
   function access.engine_runs(node_id)
     local engine = engine_of(node_id)
     return engine.answers or engine.refuses, engine.closed

@@ -2,6 +2,7 @@
 -- 28.5.2, unless a source is given.
 
 local subnets, stale, text = library "swarm/subnets", library "swarm/stale_networks", library "common/text"
+local blocks = library "app/blocks"
 local lib = {}
 
 local function says(err, ...)
@@ -126,17 +127,26 @@ local function used_port(err, where)
                     next = "To see which " .. user .. " uses it, run on " .. where .. ": " .. command .. port }
 end
 
+-- A task can fail before it mounts its volumes, for example because only the backup has its image. → a name, or nil
+local function find_block(view, service, task)
+  if not task.NodeID or task.Status.State ~= "preparing" and not lib.never_ran(task) then return nil end
+  return (find(filter(blocks.list_volumes(service.Spec), "stack"), function(volume)
+    return blocks.is_blocked(view.ask(task.NodeID, "/volumes/" .. volume.name))
+  end) or {}).name
+end
+
 -- → { kind, what, next } if the error has a known cause, otherwise nil. `nodes`: the names of all nodes with this error.
 -- `container_error` replaces the error of the task.
 function lib.explain(view, service, task, nodes, container_error)
   local err, name, where = container_error or task.Status.Err or "", service.Spec.Name, text.few_names(nodes)
   local image = (task.Spec.ContainerSpec or {}).Image
-  if image and says(err, "no such image") then return missing_image(name, image, nodes) end
-  local volume = library "app/blocks".find_in_error(err)
+  local volume = blocks.find_in_error(err) or find_block(view, service, task)
   if volume then
     return { kind = "blocked", what = "the volume " .. volume .. " on " .. where .. " waits for its data",
-             next = "Restore the data with app/restore. Without this placeholder, the service would start WITHOUT ITS DATA" }
+             next = "Restore the data with app/restore. To start WITHOUT THE DATA instead, remove the stack, and then this " ..
+               "placeholder on " .. where .. " (docker volume rm " .. volume .. "), and deploy the stack again" }
   end
+  if image and says(err, "no such image") then return missing_image(name, image, nodes) end
   local path = string.match(err, "bind source path does not exist: (.+)$")
   if path or says(err, "bind source path does not exist") then
     return { kind = "mount", what = "the path " .. (path or "of a bind mount") .. " does not exist on " .. where,

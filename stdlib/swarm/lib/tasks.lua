@@ -29,6 +29,7 @@ local loop_length = 3 -- a swarm keeps four old tasks for each slot by default (
 -- Prepares the lists of GET /services, /tasks and /nodes. `names`: the names of the nodes, by ID. `more` can have these keys:
 --   now                     the time on the clock of the manager
 --   list_networks(node ID)  the answer to GET /networks on this node (default: a manager), or nil
+--   list_objects(path)      the answer of a manager to a GET request, or nil
 --   ask(node ID, path)      the answer to another GET request on this node, or nil
 --   engine_runs(node ID)    true if the engine of this node is known to run
 --   find_volumes(service)   the result of volumes.locate, or nil
@@ -37,7 +38,8 @@ function lib.view(services, tasks, nodes, names, more)
   local function unknown() return nil end
   local view = { services = {}, tasks = {}, nodes = list{}, node = {}, by_host = {}, names = names, is_live = is_live,
                  is_wanted = is_wanted, now = more.now, list_networks = more.list_networks or unknown, ask = more.ask or unknown,
-                 engine_runs = more.engine_runs or unknown, find_volumes = more.find_volumes or unknown }
+                 engine_runs = more.engine_runs or unknown, find_volumes = more.find_volumes or unknown,
+                 list_objects = more.list_objects or unknown }
   for _, s in ipairs(services) do view.services[s.ID], view.tasks[s.ID] = s, list{} end
   for i, raw in ipairs(sorted(nodes, function(raw) return names[raw.ID] or raw.ID end)) do
     local about, spec = raw.Description or {}, raw.Spec or {}

@@ -149,3 +149,17 @@ no_finding_has() { ! findings_text | grep -E -- "$1"; }
 	docker_on node1 service update -d --no-resolve-image --network-add edge2 --network-rm edge gateway >/dev/null
 	until_ 60 tasks_run gateway 1
 }
+
+@test "a rollback succeeds only if the old version stays up" {
+	local name status
+	for name in kept converted; do
+		service "$name" 'sleep 15; test -e /data/converted && exit 1; exec sleep 9999' --restart-delay 1s \
+			--mount "source=$name,target=/data" --constraint node.hostname==node1
+		until_ 60 tasks_run "$name" 1
+		docker_on node1 service update -d --no-resolve-image --args "-c 'touch /data/$name; exit 1'" "$name" >/dev/null
+		until_ 60 has_tasks "$name" 3 '^Failed'
+		quorate_as "$name" run swarm/repair-services --yes --input "roll_back=$name" --input patience=1s
+		[[ $name = kept ]] && status=0 || status=11
+		exits "$name" "$status"
+	done
+}
