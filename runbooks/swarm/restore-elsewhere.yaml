@@ -104,10 +104,9 @@ steps:
             with:
               node: ${{ item.name }}
               node_id: ${{ item.node_id }}
+              # The plan cannot know the labels in the backup. The swarm keeps them for the join.
               rejoin:
                 role: ${{ item.role }}
-                labels: ${{ item.labels }}
-                availability: ${{ item.availability }}
                 data_path_addr: ${{ inputs.data_path_addr[item.name] }}
           - id: down
             if: item.node_id ~= nil

@@ -436,6 +436,15 @@ cases:
         "elsewhere.managers.add[new2].join", "elsewhere.managers.add[new3].join"]
       state: [state.swarm.quorum.voters == 3, swarm.problem_summary(state.swarm) == ""]
 
+  - name: the plan names the old record of a worker whose machine helps with the move
+    world: restore/worlds/manager-and-worker.yaml
+    inputs: { file: /backups/swarm.tgz }
+    attest: [10.0.0.1]
+    expect:
+      verdict: safe
+      order: ["elsewhere.move.change[node2].join", "elsewhere.managers.old[node2]"]
+      state: [count(state.swarm.nodes) == 2]
+
   - name: two machines are too few for three managers
     <<: *three
     set: { swarm.engines.new3: null }

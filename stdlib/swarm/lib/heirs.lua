@@ -107,6 +107,7 @@ function lib.predict_members(s, name, machines)
   end
   own.members, e.members = keys(s.managers), map(s.managers, "addr")
   swarm_lib.settle(s, s.quorum.why)
+  if s.quorum.held then lib.predict_records(s) end
 end
 
 -- For effects: a swarm shows the records of its backup as soon as it has a leader.

@@ -125,7 +125,7 @@ is_manager() { [[ $(raft_state "$1") = "active true" ]]; }
 	quorate_as refused plan swarm/restore --input file=swarm.tgz
 	exits refused 4
 	says refused key_file=FILE
-	old_managers=$(said refused | tr -s ' \n' ' ' | grep -oP -m 1 -- '--attest \K[\w,:.]+' | head -n 1)
+	old_managers=$(said refused | tr -s ' \n' ' ' | grep -oP -m 1 -- '--attest \K[\w,:.]+\w' | head -n 1)
 	quorate_as restore run swarm/restore --yes --input file=swarm.tgz --input "key_file=$QUORATE_LAB/unlock-key" \
 		--attest "$old_managers"
 	exits restore 0
