@@ -196,7 +196,11 @@ steps:
             repeatable: true
           - id: start
             title: Start ${{ cluster.name }} on ${{ vars.node }}
-            note: ${{ vars.had_data and "The former data stays in a copy." or nil }}
+            note: >-
+              ${{ list{ vars.had_data and "The former data stays in a copy." or "",
+              vars.plan.holders[1] and "Machines in no swarm first join as workers, with the "
+              .. "labels of their predecessors. Constraints bind each service to its data."
+              or "" } }}
             promotes: ${{ vars.node }}
             uses: app.create
             with: *job

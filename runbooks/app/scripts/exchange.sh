@@ -152,6 +152,9 @@ if [ -e staged ]; then
   sync -f .
   mv staged "$switch/rows"
   sync -f .
+elif [ -d data/tree ]; then
+  changed=$(find data/tree -type f -newer "$switch/starts" -print -quit)
+  [ -z "$changed" ] || fail "The restored file ${changed#data/tree} has changed during a break of the restore"
 fi
 refuse_intruders
 each_folder exchange

@@ -74,7 +74,9 @@ return action(machine.declare {
   run = function(ctx, with, m)
     local record = m:read_whole()
     m:each(function(own) own:run_script(begin_script, own.home, m.job.project) end)
+    local subnets = library "app/networks".create_missing(m, record) -- `compose down` can have run during a break
     local notes, lacks = (record.stack and services.create or project.create_containers)(m, record)
+    notes = concat(subnets, notes)
     local former = m:read_json(m.former_file)
     local stopped = list_left_stopped(record, former)
     local awaited = filter(record.services, function(service)

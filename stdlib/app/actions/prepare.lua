@@ -1,29 +1,6 @@
 local machine, obstacles, stack = library "app/machine", library "app/obstacles", library "app/stack"
 local decision, images, text = library "app/decision", library "app/images", library "common/text"
-local lib, nodes, volumes = library "app", library "app/nodes", library "app/volumes"
-
-local network_settings = { "Driver", "IPAM", "Options", "Labels", "Internal", "Attachable", "EnableIPv6", "EnableIPv4" }
-
--- The old subnet can be taken on this machine.
-local function create_network(m, name, network)
-  local body = { Name = name, CheckDuplicate = true }
-  for _, key in ipairs(network_settings) do body[key] = network[key] end
-  if m:request("POST", "/networks/create", body) then return nil end
-  body.IPAM = nil
-  m:post("/networks/create", body, "create the network " .. name)
-  return "The network " .. name .. " has another subnet than in the backup."
-end
-
--- Compose takes a network with these labels for its own. → a question, or ""
-local function replace_lost_networks(m, record)
-  local names = filter(lib.list_lost_networks(record), function(name) return not m:get("/networks/" .. name) end)
-  for _, name in ipairs(names) do
-    create_network(m, name, { Labels = { ["com.docker.compose.project"] = m.job.project,
-                                         ["com.docker.compose.network"] = lib.short_name(m.job.project, name) } })
-  end
-  return names[1] and "The backup lacks the settings of the network " .. text.names(names) .. ", so quorate has created it " ..
-    "with the defaults. If it needs others, such as `internal` or a subnet, create it again with these first. " or ""
-end
+local lib, networks, nodes, volumes = library "app", library "app/networks", library "app/nodes", library "app/volumes"
 
 local function list_config_files(containers)
   return unique(concat(list{}, table.unpack(map(containers, function(one) return lib.list_files(one, "config_files") end))))
@@ -73,9 +50,7 @@ return action(machine.declare {
     local obstacle = record.stack and (stack.find_obstacle(m, record) or nodes.find_obstacle(m))
     if obstacle then ctx.fail("On " .. with.job.node .. ": " .. obstacle) end
     notes = concat(notes, record.stack and stack.prepare(m, record) or list{})
-    for name, network in pairs(record.networks) do
-      if not m:get("/networks/" .. name) then notes[#notes + 1] = create_network(m, name, network) end
-    end
+    notes = concat(notes, networks.create_missing(m, record))
     local duplicates = decision.list_duplicates(m)
     local results = values(m:each(function(own)
       local had_data = own == m and with.had_data or contains(with.others_with_data, own.job.node)
@@ -88,6 +63,6 @@ return action(machine.declare {
     local losses, left = "", list{}
     if record.stack then losses, left = library "app/services".describe_losses(m, record) end
     return { kept = table.concat(concat(notes, left), "\n"),
-             doubt = table.concat(map(results, "doubt")) .. replace_lost_networks(m, record) .. losses }
+             doubt = table.concat(map(results, "doubt")) .. networks.replace_lost(m, record) .. losses }
   end,
 })

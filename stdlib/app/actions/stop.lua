@@ -70,6 +70,7 @@ return action(machine.declare {
   summary = "Stop an application for a restore, and keep its containers and definitions",
   describe = "stop the application, and keep its definitions",
   inputs = { only_restored = { type = "boolean", default = false, description = "only remove what the restore has created" } },
+  outputs = { kept = "the copies of files in blocked volumes" },
   run = function(_, with, m)
     local former = not with.only_restored and keep_former(m) or m:read_json(m.former_file)
     if not former then return end
@@ -77,6 +78,7 @@ return action(machine.declare {
     local is_removed = with.only_restored and not stack.list_services(m)[1]
     if m.info.Swarm.ControlAvailable then remove_services(m, is_removed and map(former.containers, "Id") or list{}) end
     stop_containers(m, former, with.only_restored)
-    if m.info.Swarm.ControlAvailable and not with.only_restored then m:each(library "app/volumes".replace_blocked) end
+    if not m.info.Swarm.ControlAvailable or with.only_restored then return end
+    return { kept = table.concat(m:collect(library "app/volumes".replace_blocked), "\n") }
   end,
 })

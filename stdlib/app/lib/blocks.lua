@@ -36,18 +36,37 @@ local function create(request, stack, name)
   return volume and blocks.is_blocked(volume), why
 end
 
--- Deletes the blocked volumes of a stack. The container of a rejected task can still hold one. → nil, or the reason of a failure
-function blocks.remove(request, stack)
+-- Arguments: FOLDER COPY. A person can have put rescued files into the folder of a placeholder.
+local keeping_script = [[
+entries=$(ls -A "$1")
+[ "$entries" ] || exit 0
+docker volume create "$2" >/dev/null
+find "$1" -mindepth 1 -maxdepth 1 -exec mv -nt "$(docker volume inspect -f '{{.Mountpoint}}' "$2")" {} +
+sync -f "$1"
+entries=$(ls -A "$1")
+[ -z "$entries" ]
+echo kept
+]]
+
+-- Deletes the blocked volumes of a stack on a node, and keeps their files. The container of a rejected task can still hold one.
+-- → sentences about the copies, and the reason of a failure or nil
+function blocks.remove(ctx, request, node, stack)
+  local notes = list{}
   local function filtered(key, value) return "filters=" .. library "docker".quoted(json.encode { [key] = list{ value } }) end
   local listed, why = request("GET", "/volumes?" .. filtered("label", "com.docker.stack.namespace=" .. stack))
   for _, volume in ipairs(filter(listed and listed.Volumes or list{}, blocks.is_blocked)) do
+    local copy_name = volume.Name .. ".before-" .. ctx.run.id
+    local got = ctx.nodes[node].shell and
+      ctx.exec { argv = { "sh", "-ec", keeping_script, "sh", volume.Mountpoint, copy_name }, on = node, become = true }
+    if got and not got.ok then return notes, "the files of " .. volume.Name .. " cannot be kept: " .. tostring(got.message) end
+    notes[#notes + 1] = got and got.stdout ~= "" and node .. ": The volume " .. copy_name .. " has the former data." or nil
     for _, container in ipairs(request("GET", "/containers/json?all=1&" .. filtered("volume", volume.Name)) or {}) do
       request("DELETE", "/containers/" .. container.Id)
     end
     local is_deleted, reason, status = request("DELETE", "/volumes/" .. volume.Name)
     if not is_deleted and status ~= 404 then why = reason end
   end
-  return why
+  return notes, why
 end
 
 -- The writable volumes of a service that the engine would create in its own folder, as { stack, service, name, target }.
@@ -99,6 +118,10 @@ end
 
 function blocks.read_constraints(spec) return { constraints = (spec.TaskTemplate.Placement or {}).Constraints } end
 
+-- Whether a join blocks the volumes of a service. The plan and the run use this one rule. `wanted`: its replicas, or nil if it is
+-- global. `alive`: its tasks that run. A further machine gets its own data of a global service that works.
+function blocks.is_waiting(wanted, alive, replaces_node) return alive < (wanted or 1) or not wanted and replaces_node end
+
 -- The services with data that would get a task on a new machine. `get` asks a manager for a path. `host`: the machine's name.
 -- The swarm counts the tasks of a lost node as running (https://github.com/moby/moby/issues/45922).
 function blocks.list_waiting(get, host, replaces_node)
@@ -112,8 +135,8 @@ function blocks.list_waiting(get, host, replaces_node)
   end
   return filter(get "/services", function(service)
     local mode = service.Spec.Mode
-    local lacks_task = mode.Global and replaces_node or mode.Replicated and (running[service.ID] or 0) < mode.Replicated.Replicas
-    return lacks_task and next(local_data.list_mounts(service)) ~= nil
+    return (mode.Global or mode.Replicated) and next(local_data.list_mounts(service)) ~= nil and
+      blocks.is_waiting((mode.Replicated or {}).Replicas, running[service.ID] or 0, replaces_node)
   end)
 end
 

@@ -135,10 +135,13 @@ function nodes.remove_guards(m)
   local others = filter(m.ctx.nodes, function(node, name)
     return node.engine ~= nil and not m.all[name] and any(ready, function(one) return one.address == node.address end)
   end)
-  return values(map(others, function(_, name)
-    local why = blocks.remove(blocks.reach_engine(m.ctx, name), m.job.project)
-    return why and "quorate could not look for blocked volumes on " .. name .. ", or delete them: " .. why
-  end))
+  local notes = list{}
+  for name in pairs(others) do
+    local copies, why = blocks.remove(m.ctx, blocks.reach_engine(m.ctx, name), name, m.job.project)
+    notes = concat(notes, copies)
+    notes[#notes + 1] = why and "quorate could not look for blocked volumes on " .. name .. ", or delete them: " .. why
+  end
+  return notes
 end
 
 -- If a replaced machine returns, its labels would lead the next deployment to its old data. → sentences

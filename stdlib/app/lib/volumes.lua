@@ -12,11 +12,12 @@ function volumes.create_missing(m, record)
   end
 end
 
--- Call it only while the stack has no services, because their tasks would start empty.
+-- Call it only while the stack has no services, because their tasks would start empty. → sentences
 function volumes.replace_blocked(m)
-  local why = blocks.remove(blocks.reach_machine(m), m.job.project)
+  local notes, why = blocks.remove(m.ctx, blocks.reach_machine(m), m.job.node, m.job.project)
   if why then m.ctx.fail(m.job.node .. ": Docker cannot delete a blocked volume: " .. why) end
   volumes.create_missing(m, m:read_record())
+  return notes
 end
 
 return volumes

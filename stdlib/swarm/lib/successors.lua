@@ -25,11 +25,17 @@ local function mark_alive_times(view, nodes, raw_nodes)
   end
 end
 
--- Sets `homes`, `awaits_node` and `volumes`. The leader counts the tasks of a wiped machine until it notices its loss.
+-- The leader counts the tasks of a wiped machine until it notices its loss.
+local function count_alive(nodes, entry)
+  local alive = 0
+  for id, n in pairs(entry.spread) do alive = alive + (nodes[id].ghost and 0 or n) end
+  return alive
+end
+
+-- Sets `homes`, `awaits_node` and `volumes`.
 -- → the mounts of the service, if a join can start one of its tasks
 local function mark_service(view, nodes, entry)
-  local service, alive = view.services[entry.id], 0
-  for id, n in pairs(entry.spread) do alive = alive + (nodes[id].ghost and 0 or n) end
+  local service, alive = view.services[entry.id], count_alive(nodes, entry)
   local lacks_tasks = entry.mode == "global" or entry.desired > (entry.completed or 0) + alive
   local homes = lacks_tasks and alive == 0 and scheduler.list_homes(view, service)
   entry.homes = homes and #homes <= most_homes and copy(homes) or nil
@@ -67,11 +73,16 @@ function lib.read(ctx, view, given)
   local engines, nodes, wanted = given.engines, given.nodes, {}
   mark_alive_times(view, nodes, given.raw_nodes)
   local mounts = map(given.services, function(entry) return mark_service(view, nodes, entry) end)
-  local covered, blockable = blocks.list_covered(ctx), {}
+  local covered, blockable = blocks.list_covered(ctx), { successor = {}, further = {} }
   for name, entry in pairs(given.services) do
     local stack = (view.services[entry.id].Spec.Labels or {})["com.docker.stack.namespace"]
     entry.saved_by = (covered[stack or ""] or {}).cluster
-    for _, volume in ipairs(blocks.select_covered(covered, entry.stack_volumes or list{})) do blockable[volume.name] = true end
+    local replicas, alive = entry.mode ~= "global" and entry.desired or nil, count_alive(nodes, entry)
+    for _, volume in ipairs(blocks.select_covered(covered, entry.stack_volumes or list{})) do
+      for machine, volumes in pairs(blockable) do
+        volumes[volume.name] = volumes[volume.name] or blocks.is_waiting(replicas, alive, machine == "successor") or nil
+      end
+    end
     local is_needed = entry.homes or entry.awaits_node or entry.running == 0
     for volume, mount in pairs(is_needed and mounts[name] or {}) do wanted[volume] = mount end
   end
@@ -81,7 +92,7 @@ function lib.read(ctx, view, given)
     return function()
       local e = engines[name]
       e.lacks = local_data.find_lacks(ctx, name, e, wanted, stores[name], former)
-      for volume in pairs(e.local_state == "inactive" and blockable or {}) do
+      for volume in pairs(e.local_state == "inactive" and blockable[next(former) and "successor" or "further"] or {}) do
         local present = stores[name] and stores[name][volume]
         local is_absent = stores[name] and (not present or blocks.is_device((present.Options or {}).device))
         if e.lacks[volume] == "missing" and is_absent then e.lacks[volume] = "blocked" end

@@ -184,3 +184,36 @@ load ../crash
 	same 2 sqlite3 "$(find "$BATS_TEST_TMPDIR/volume" -name shop.db)" 'select count(*) from orders'
 	same /shop-web-1 eval "ask_restic dump --tag verified latest /quorate/record.json | jq -r '.containers[].Name'"
 }
+
+@test "a restore notices the writes of a container that has come and gone during a break of its exchange" {
+	use_site node1 'untested: [db]'
+	on node1 "mkdir -p $folder; cat >$folder/compose.yaml" <<-'END'
+		volumes: { index: {}, rows: {} }
+		services:
+		  db:
+		    image: lab/sleep
+		    stop_signal: SIGKILL
+		    volumes: ["index:/index", "rows:/rows"]
+		    command: [sh, -c, "test -s /rows/file || echo 00 >/index/file; exec sleep 9999"]
+	END
+	on node1 "docker run --rm -v shop_index:/index -v shop_rows:/rows lab/sleep sh -c 'echo 42 | tee /index/file /rows/file'"
+	compose node1 up -d
+	back_up
+	on node1 'install /dev/stdin /usr/local/sbin/mv' <<-'END'
+		#!/bin/sh
+		case $* in "-n -t "*/shop_rows/_data" "*) [ -e /var/tmp/held ] || { touch /var/tmp/held; sleep 600; } ;; esac
+		exec /usr/bin/mv "$@"
+	END
+	quorate_start first run app/restore --yes --discard node1
+	once first 600 on node1 test -e /var/tmp/held
+	slay first all
+	quorate_end first
+	"$lab" kill node1
+	"$lab" start node1
+	compose node1 up -d
+	until_ 30 same 00 docker_on node1 exec shop-db-1 cat /index/file
+	compose node1 down
+	ends 1 'resume last --yes' 'has changed during a break'
+	ends 0 'resume last --yes --retry'
+	same $'42\n42' docker_on node1 exec shop-db-1 cat /index/file /rows/file
+}

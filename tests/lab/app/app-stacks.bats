@@ -340,3 +340,32 @@ load stack
 	until_ 120 ends 0 diagnose # web has failed until its database ran
 	ends 0 'new site --update' 'no new application'
 }
+
+@test "a global service waits for its data without the old record, and the restore keeps the files in its placeholder" {
+	form_swarm node2
+	docker_on node2 run --rm -v shop_db:/data lab/sleep sh -c 'echo 42 >/data/file'
+	deploy shop <<-END
+		version: "3.8"
+		volumes: { db: {} }
+		services:
+		  db:
+		    image: lab/sleep
+		    stop_signal: SIGKILL
+		    volumes: ["db:/data"]
+		    deploy: { mode: global, endpoint_mode: dnsrr, placement: { constraints: [node.hostname == node2] } }
+	END
+	until_ 60 tasks_run shop_db 1
+	use_site 'node1, node2' 'untested: [db]'
+	sed -i /node3/d "$QUORATE_LAB/site.yaml"
+	add_engines
+	back_up
+	renew node2
+	docker_on node1 node rm --force node2
+	ends 0 'run swarm/reset-node --input nodes=node2 --yes' blocked
+	until_ 60 eval 'docker_on node1 service ps --no-trunc shop_db | grep quorate-blocks'
+	on node2 'echo rescued >$(docker volume inspect -f "{{.Mountpoint}}" shop_db)/file'
+	ends 5 'run app/restore --yes'
+	follow_to 0
+	names "$screen" 'The volume shop_db.before-'
+	same $'42\nrescued' on node2 "cat $QUORATE_LAB/node2/data/volumes/shop_db{,.before-*}/_data/file"
+}

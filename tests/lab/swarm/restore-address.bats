@@ -37,7 +37,8 @@ write_site() {
 	write_site 1
 	LIMIT=400 quorate_as wrong run swarm/restore --yes --input "file=$BATS_FILE_TMPDIR/swarm.tgz" --input node=node1 --input "address=10.99.$QUORATE_LAB_NET.1" \
 		--input "engine=$(docker_on node1 version --format '{{.Server.Version}}')" --input join=node2,node4 --input replacements=1s \
-		--input "stop_engine=$lab,stop,{node}" --input "start_engine=$lab,start,{node}"
+		--input "stop_engine=$lab,stop,{node}" --input "start_engine=$lab,start,{node}" \
+		--attest "10.99.$QUORATE_LAB_NET.3:untried"
 	exits wrong 1
 	step_ended address failed
 	last_run 'select(.path == "address")' | grep -wF "10.99.$QUORATE_LAB_NET.3"
