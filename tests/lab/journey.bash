@@ -117,7 +117,8 @@ suggested() {
 	said "$screen" | sed -E '/^[0-9:]{8}  /d; /^( {2,3}1 [a-z]|  Expected at the end)/,/^$/d; /^more /d' |
 		awk '/^[A-Z]/ { is_warning = /^WARNING/ } is_warning { last = last $0 "\n"; next } { print } END { printf "%s", last }' |
 		sed -e ':more' -e '/\\$/ { N; s/\\\n */ /; b more' -e '}' |
-		grep -oE 'quorate (diagnose|plan|run|new site --update) [^()]*$' | grep -vE '^quorate diagnose again|--site$' | tr -s ' ' || true
+		grep -oP 'quorate (diagnose|plan|run|new site --update) [^()]*$|^ {5}\Kquorate diagnose$' |
+		grep -vE '^quorate diagnose again|--site$' | tr -s ' ' || true
 }
 
 # follow [REGEX]: types the first suggested command, until a run or a diagnosis ends with status 0. If several commands are

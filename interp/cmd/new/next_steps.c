@@ -74,7 +74,9 @@ void next_steps_finish(struct app *c, const struct val *setups, const char *site
     size_t number = 0;
     for (size_t i = 0; i < val_len(setups); i++)
         create_private(c, val_at(setups, i), folder, &b);
-    buf_printf(&b, "\nThe next steps:\n  cd %s%s\n", *folder == '-' ? "./" : "", arena_shell_word(a, folder));
+    buf_adds(&b, "\nThe next steps:\n");
+    if (strcmp(folder, ".") != 0)
+        buf_printf(&b, "  cd %s%s\n", *folder == '-' ? "./" : "", arena_shell_word(a, folder));
     if (strcmp(path_yaml(a, path_join(a, folder, "site")), path_join(a, folder, new_site_base_name(site_file))) != 0)
         buf_printf(&b, "  export QUORATE_SITE=%s\n", arena_shell_word(a, new_site_base_name(site_file)));
     for (size_t i = 0; i < val_len(setups); i++) {
