@@ -328,9 +328,7 @@ test("a failing health check is named, and the rollback of its update comes befo
   assert(text:find("docker service rollback web", 1, true) < text:find("--no-healthcheck web", 1, true), text)
 end)
 
-local function lose_node2(since)
-  return function(i, node) if i == 2 then node.Status.State, node.UpdatedAt = "down", ago(since) end end
-end
+local function lose_node2(i, node) node.Status.State = i == 2 and "down" or "ready" end
 
 -- The first fault, ten minutes after an update to web:2.
 local function after_update(state, tasks, o)
@@ -343,21 +341,20 @@ local function crash_loop() return { task(1, "ready", "ready", 1), crashed(45), 
 local function unplaced() return { task(nil, "pending", "running", 300, { err = "no suitable node" }) } end
 local function pinned(name) return { Placement = { Constraints = list{ "node.hostname==" .. name } } } end
 
-test("an update explains only a fault in a stage that it has not passed", function()
+test("only an update that has not ended explains a task without a node", function()
   local function lacks_image()
     return { task(1, "ready", "ready", 1), task(1, "rejected", "shutdown", 5, { err = "No such image" }) }
   end
-  for state, answers in pairs { updating = { true, true }, paused = { false, true }, completed = { false, false } } do
+  for state, answers in pairs { updating = { true, true }, paused = { false, true }, completed = { false, true } } do
     same(answers[1], offers_rollback(state, unplaced(), { template = pinned "typo" }), state)
     same(answers[2], offers_rollback(state, lacks_image()), state)
     same(true, offers_rollback(state, crash_loop()), state)
   end
 end)
 
-test("a lost node explains a fault instead of the update, unless it was lost before and does not matter", function()
-  same(false, offers_rollback("updating", unplaced(), { template = pinned "node2", node = lose_node2(9000) }))
-  same(false, offers_rollback("completed", crash_loop(), { node = lose_node2(60) }))
-  same(true, offers_rollback("completed", crash_loop(), { node = lose_node2(9000) }))
+test("the loss of its own node explains a fault instead of the update, and that of another node does not", function()
+  same(false, offers_rollback("updating", unplaced(), { template = pinned "node2", node = lose_node2 }))
+  same(true, offers_rollback("completed", crash_loop(), { node = lose_node2 }))
 end)
 
 test("a crash loop keeps its rollback while a task runs", function()
@@ -375,16 +372,23 @@ test("no rollback frees a service from its data, or needs a deleted secret", fun
   same(nil, found.fix)
   has(found.advice, "WITHOUT ITS DATA")
   same(true, offers_rollback("paused", crash_loop(), between(pinned "node1", pinned "node1")))
-  same(true, offers_rollback("paused", crash_loop(), between({}, {})))
+  same(false, offers_rollback("paused", crash_loop(), between({}, {})))
+  same(false, offers_rollback("paused", crash_loop(), between(pinned "node3", pinned "node1")))
+  same(true, offers_rollback("updating", unplaced(), between(pinned "node3", pinned "typo")))
+  local renamed = between({}, {})
+  renamed.previous.ContainerSpec.Mounts[1].Source = "db1"
+  has(after_update("paused", crash_loop(), renamed).advice, "uses db1")
   local previous = { ContainerSpec = { Image = "web:1", Secrets = list{ { SecretID = "k1", SecretName = "key" } } } }
   has(after_update("paused", crash_loop(), { previous = previous, secrets = list{} }).advice, "needs the secret key")
   same(true, offers_rollback("paused", crash_loop(), { previous = previous, secrets = list{ { ID = "k1" } } }))
 end)
 
 test("a rollback is unproven until its tasks have run for a minute", function()
-  local function awaits(tasks)
-    return swarm.awaits_proof(observe(tasks, { update = { State = "rollback_completed", StartedAt = ago(100) } }), list{ "web" })
+  local function awaits(tasks, state)
+    local update = { State = state or "rollback_completed", StartedAt = ago(100) }
+    return swarm.awaits_proof(observe(tasks, { update = update }), list{ "web" })
   end
+  same(true, awaits({ running(1, 1, 3), crashed(25) }, "rollback_paused"))
   same(true, awaits{ running(1, 1, 20) })
   same(true, awaits{ task(1, "ready", "ready", 1), crashed(25) })
   same(false, awaits{ running(1, 1, 70) })

@@ -169,7 +169,9 @@ findings.tasks_missing = finding {
       local first = services[names[1]]
       local of_engine = find(health.causes(first), "restart")
       local restart = of_engine and restart_plan.fix(s, of_engine.nodes or {})
-      local updated = filter(names, function(name) return services[name].failed_update ~= nil end)
+      local updated = filter(names, function(name) -- a stopped engine can have its database, and starts without a loss
+        return services[name].failed_update ~= nil and not library "swarm/startup".candidates(s)[1]
+      end)
       local refusals = swarm.describe_refused_rollbacks(s, updated)
       if may_have_recovered(first, now) then found.wait = { text = "the proof that its new task stays up", timeout = "75s" } end
       if all(names, function(name) return waiting_data.awaits_restore(s, name) end) then
@@ -184,7 +186,8 @@ findings.tasks_missing = finding {
             "old version. To keep the new one, " .. correction)
           found.advice, found.fix = nil, { runbook = "swarm/repair-services", inputs = { roll_back = updated } }
         else
-          found.advice = "This has followed an update. " .. refusals .. " Deploy a version that works, or " .. correction
+          found.advice = "This has followed an update. " .. refusals .. " Deploy a version that works, on the node that " ..
+            "has its data, or " .. correction
         end
         found.explains = map(filter(map(updated, function(name) return services[name] end), "saved_by"), "saved_by")
       elseif health.is_stuck(first) then

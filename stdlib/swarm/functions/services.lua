@@ -225,8 +225,7 @@ services.describe_rollback = func {
     return list{ cause and "Now " .. cause.what or "",
                  "It gets its settings from before " .. string.gsub(string.sub(update.began or "", 1, 16), "T", " ") .. " UTC" ..
                    (update.image and ", with the image " .. update.image or ""),
-                 service.has_data and "The new version can have converted its data, so keep a copy of the data first" or "",
-                 update.can_move and "A task that moves to another node STARTS WITHOUT ITS DATA" or "" }
+                 service.has_data and "The new version can have converted its data, so keep a copy of the data first" or "" }
   end,
 }
 
@@ -237,7 +236,7 @@ services.describe_refused_rollbacks = func {
     for _, name in ipairs(names) do
       local update = (s.services[name] or {}).failed_update
       sentences[#sentences + 1] = not update and "No update explains a fault of " .. name .. "." or
-        update.obstacle and "quorate does not roll " .. name .. " back, because " .. update.obstacle .. "." or nil
+        update.obstacle and "quorate offers no rollback of " .. name .. ", because " .. update.obstacle .. "." or nil
     end
     return table.concat(sentences, " ")
   end,
@@ -249,9 +248,11 @@ services.unproven_services = func {
 }
 
 services.awaits_proof = func {
-  summary = "awaits_proof(swarm, names) → whether one of unproven_services is in no crash loop, so that it can still stay up",
+  summary = "awaits_proof(swarm, names) → whether one of unproven_services has no fault beyond a single failure",
   call = function(s, names)
-    return any(swarm.unproven_services(s, names), function(name) return not health.is_looping(s.services[name]) end)
+    return any(swarm.unproven_services(s, names), function(name)
+      return all(health.problems(s.services[name]), function(p) return p.kind == "failure" or not health.is_fault(p) end)
+    end)
   end,
 }
 

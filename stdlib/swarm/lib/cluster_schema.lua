@@ -67,7 +67,6 @@ local one_swarm = {
     saved_by = evidence(text("the cluster of the system app that has the backups of its stack")),
     failed_update = evidence{ type = "map", description = "set if the last update explains a fault", keys = {
       began = text("time of the update"), image = text("the previous image, if it was another one"),
-      can_move = flag("the old version has local data, and fits several nodes"),
       obstacle = text("why quorate does not roll it back") } },
     is_unproven = evidence(flag("after a rollback, its tasks have not yet run for a minute")),
     may_stay_down = evidence(flag("its restart condition can leave a task down that a stop has ended")),

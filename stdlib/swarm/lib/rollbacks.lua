@@ -2,18 +2,17 @@
 -- tasks.lua. `entry`: the service in state.swarm.
 
 local health, scheduler, text = library "swarm/health", library "swarm/scheduler", library "common/text"
+local local_data = library "swarm/local_data"
 local lib = {}
 
 -- A task can also fail after the update's monitor period, which is 5 s by default. Later, other causes are more likely.
 local suspect_ms = 3600 * 1000
 local proof_ms = 60 * 1000 -- a program can need some time to find that a newer version has converted its data
 
--- An update cannot explain a fault in a stage that it has passed. It pauses only after its tasks have got a node, and completes
--- only after they have started (https://github.com/moby/swarmkit/blob/master/manager/orchestrator/update/updater.go).
-local placing, starting, working = 1, 2, 3
-local reached = { updating = placing, paused = starting, completed = working }
-local stages = { node = placing, address = placing, stalled = placing, image = starting, mount = starting, port = starting,
-                 overlap = starting, rejected = starting, hanging = starting, failure = working, loop = working, ended = working }
+-- An update pauses or completes only after its tasks have got a node. They can have failed there, also in a completed update
+-- (updateTask in https://github.com/moby/swarmkit/blob/master/manager/orchestrator/update/updater.go).
+local of_tasks = { "image", "mount", "port", "overlap", "rejected", "hanging", "failure", "loop", "ended" }
+local explained = { paused = of_tasks, completed = of_tasks, updating = concat(list{ "node", "address", "stalled" }, of_tasks) }
 
 local function describe_template(spec)
   local template = copy(spec.TaskTemplate or {})
@@ -21,15 +20,18 @@ local function describe_template(spec)
   return json.encode(template)
 end
 
-local function is_down(n) return n.Status.State ~= "ready" end
-
--- A node can also hold something that the service needs, such as its database.
-local function has_lost_node(view, homes, began)
-  return homes[1] ~= nil and all(homes, function(id) return is_down(view.node[id]) end) or
-    any(view.nodes, function(n) return is_down(n) and (swarm.parse_time(n.UpdatedAt) or began) >= began end)
+-- The old version must find the present data. The operator can have moved it with the update, unless the new version fits no
+-- node. → a sentence without its subject, or nil
+local function find_other_data(service, before, homes, old_homes)
+  local mounts, old_mounts = local_data.list_mounts(service), local_data.list_mounts(before)
+  local others = filter(keys(old_mounts), function(source) return not mounts[source] end)
+  if others[1] then return "uses " .. text.names(others) end
+  local has_other_node = homes[1] and any(old_homes, function(id) return not contains(homes, id) end) or
+    old_homes[2] and not (before.Spec.Mode or {}).Global
+  return next(old_mounts) and has_other_node and "can run on another node" or nil
 end
 
--- The swarm protects only the objects that the present version uses. → sentences without their subject
+-- The swarm protects only the objects that the present version uses. → the names of the others that are gone
 local function list_deleted(view, template)
   local container, r = template.ContainerSpec or {}, list{}
   local function check(path, references, key, describe)
@@ -47,27 +49,25 @@ end
 -- → `failed_update`, or nil
 function lib.find_failed_update(view, service, entry)
   local status, old = service.UpdateStatus or {}, service.PreviousSpec
-  local began, stage = swarm.parse_time(status.StartedAt), reached[status.State or ""]
-  if not (old and began and stage) or status.State ~= "paused" and view.now - began > suspect_ms then return nil end
-  local is_own = any(health.problems(entry), function(p) return (stages[p.kind] or 0) >= stage end)
+  local began, kinds = swarm.parse_time(status.StartedAt), explained[status.State or ""]
+  if not (old and began and kinds) or status.State ~= "paused" and view.now - began > suspect_ms then return nil end
+  local is_own = any(health.problems(entry), function(p) return contains(kinds, p.kind) end)
   if not is_own or describe_template(old) == describe_template(service.Spec) then return nil end
   local homes, before = scheduler.list_homes(view, service), { ID = service.ID, Spec = old }
-  if has_lost_node(view, homes, began) then return nil end
+  if homes[1] and all(homes, function(id) return view.node[id].Status.State ~= "ready" end) then return nil end
   local image, old_homes = (old.TaskTemplate.ContainerSpec or {}).Image, scheduler.list_homes(view, before)
-  local can_move = entry.mode == "replicated" and #old_homes > 1 and next(library "swarm/local_data".list_mounts(before)) ~= nil
-  local deleted = list_deleted(view, old.TaskTemplate)
+  local deleted, other = list_deleted(view, old.TaskTemplate), find_other_data(service, before, homes, old_homes)
   local obstacle = deleted[1] and "the old version needs " .. text.names(deleted) .. ", which the swarm no longer has" or
-    can_move and any(old_homes, function(id) return not contains(homes, id) end) and
-      "the old version lacks its constraints, and could start on another node WITHOUT ITS DATA"
+    other and "the old version " .. other .. ", and so could start WITHOUT ITS DATA"
   return { began = status.StartedAt, image = image ~= (service.Spec.TaskTemplate.ContainerSpec or {}).Image and image or nil,
-           can_move = can_move or nil, obstacle = obstacle or nil }
+           obstacle = obstacle or nil }
 end
 
 -- Whether the tasks of a new rollback have not yet stayed up long enough.
 function lib.is_unproven(view, service, entry)
   local status = service.UpdateStatus or {}
   local function age(time) return view.now - (swarm.parse_time(time) or view.now) end
-  if status.State ~= "rollback_completed" or age(status.StartedAt) > suspect_ms then return false end
+  if not string.find(status.State or "", "^rollback") or age(status.StartedAt) > suspect_ms then return false end
   return health.lacks_tasks(entry) or any(view.tasks[service.ID], function(task)
     return task.DesiredState == "running" and task.Status.State == "running" and age(task.Status.Timestamp) < proof_ms
   end)
