@@ -83,6 +83,15 @@ put_in_place() {
   [ -z "$(list_carried)" ] || mark compared
 }
 
+list_files() { list_entries "$1" '%P\t%s %Ts\0' ''; }
+
+# A container can have come and gone during a break, and have written through the hard links into the fetched backup, too.
+refuse_changes() {
+  list_files "$target" >present.list
+  comm -z -23 "$switch/files-$number" present.list >changed.list
+  [ ! -s changed.list ] || fail "The restored $target has changed during a break of the restore"
+}
+
 exchange() {
   saved=data/tree$source is_resumed=''
   if has_mark kept; then
@@ -91,9 +100,11 @@ exchange() {
     rm -f "$new"
     return
   else
+    list_files "$saved" >"$switch/files-$number"
     keep_former
   fi
   has_mark compared || put_in_place
+  [ -z "$is_resumed" ] || refuse_changes
   carry "$kept" "$target"
   sync -f "$(find_existing "$target")"
   exists "$kept" || return 0
@@ -152,9 +163,6 @@ if [ -e staged ]; then
   sync -f .
   mv staged "$switch/rows"
   sync -f .
-elif [ -d data/tree ]; then
-  changed=$(find data/tree -type f -newer "$switch/starts" -print -quit)
-  [ -z "$changed" ] || fail "The restored file ${changed#data/tree} has changed during a break of the restore"
 fi
 refuse_intruders
 each_folder exchange

@@ -19,7 +19,8 @@ local function remove_services(m, ignored)
   end
   if present[1] then m:docker("service", "rm", map(present, "ID")) end
   for _ = 1, 600 do
-    if not list_tasks()[1] then break end
+    -- After a power cut, Docker never removes the container of a task that has not started (seen on 29.10.2).
+    if all(list_tasks(), function(one) return one.State.Status == "created" end) then break end
     m.ctx.sleep(0.5)
   end
   local left = find(list_tasks(), lib.is_up)

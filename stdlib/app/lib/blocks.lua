@@ -55,11 +55,14 @@ function blocks.remove(ctx, request, node, stack)
   local function filtered(key, value) return "filters=" .. library "docker".quoted(json.encode { [key] = list{ value } }) end
   local listed, why = request("GET", "/volumes?" .. filtered("label", "com.docker.stack.namespace=" .. stack))
   for _, volume in ipairs(filter(listed and listed.Volumes or list{}, blocks.is_blocked)) do
-    local copy_name = volume.Name .. ".before-" .. ctx.run.id
-    local got = ctx.nodes[node].shell and
-      ctx.exec { argv = { "sh", "-ec", keeping_script, "sh", volume.Mountpoint, copy_name }, on = node, become = true }
-    if got and not got.ok then return notes, "the files of " .. volume.Name .. " cannot be kept: " .. tostring(got.message) end
-    notes[#notes + 1] = got and got.stdout ~= "" and node .. ": The volume " .. copy_name .. " has the former data." or nil
+    if not ctx.nodes[node].shell then
+      return notes, "it has no shell there, so it cannot see whether the folder of " .. volume.Name .. " is empty"
+    end
+    local copy_name = volume.Name .. ".found-" .. ctx.run.id -- a failed exchange brings NAME.before-RUN back
+    local got = ctx.exec { argv = { "sh", "-ec", keeping_script, "sh", volume.Mountpoint, copy_name }, on = node, become = true }
+    if not got.ok then return notes, "the files of " .. volume.Name .. " cannot be kept: " .. tostring(got.message) end
+    notes[#notes + 1] = got.stdout ~= "" and node .. ": The volume " .. copy_name .. " has the files from the blocked volume." or
+      nil
     for _, container in ipairs(request("GET", "/containers/json?all=1&" .. filtered("volume", volume.Name)) or {}) do
       request("DELETE", "/containers/" .. container.Id)
     end

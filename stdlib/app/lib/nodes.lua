@@ -139,7 +139,7 @@ function nodes.remove_guards(m)
   for name in pairs(others) do
     local copies, why = blocks.remove(m.ctx, blocks.reach_engine(m.ctx, name), name, m.job.project)
     notes = concat(notes, copies)
-    notes[#notes + 1] = why and "quorate could not look for blocked volumes on " .. name .. ", or delete them: " .. why
+    notes[#notes + 1] = why and "quorate could not delete the blocked volumes on " .. name .. ": " .. why
   end
   return notes
 end

@@ -194,7 +194,7 @@ load ../crash
 		    image: lab/sleep
 		    stop_signal: SIGKILL
 		    volumes: ["index:/index", "rows:/rows"]
-		    command: [sh, -c, "test -s /rows/file || echo 00 >/index/file; exec sleep 9999"]
+		    command: [sh, -c, "test -s /rows/file || { cd /index; echo 00 >new; mv new file; }; exec sleep 9999"]
 	END
 	on node1 "docker run --rm -v shop_index:/index -v shop_rows:/rows lab/sleep sh -c 'echo 42 | tee /index/file /rows/file'"
 	compose node1 up -d
@@ -211,7 +211,7 @@ load ../crash
 	"$lab" kill node1
 	"$lab" start node1
 	compose node1 up -d
-	until_ 30 same 00 docker_on node1 exec shop-db-1 cat /index/file
+	until_ 30 same 00 cat "$QUORATE_LAB/node1/data/volumes/shop_index/_data/file"
 	compose node1 down
 	ends 1 'resume last --yes' 'has changed during a break'
 	ends 0 'resume last --yes --retry'

@@ -361,11 +361,11 @@ load stack
 	back_up
 	renew node2
 	docker_on node1 node rm --force node2
-	ends 0 'run swarm/reset-node --input nodes=node2 --yes' blocked
+	ends 11 'run swarm/reset-node --input nodes=node2 --yes' blocked
 	until_ 60 eval 'docker_on node1 service ps --no-trunc shop_db | grep quorate-blocks'
 	on node2 'echo rescued >$(docker volume inspect -f "{{.Mountpoint}}" shop_db)/file'
 	ends 5 'run app/restore --yes'
 	follow_to 0
-	names "$screen" 'The volume shop_db.before-'
-	same $'42\nrescued' on node2 "cat $QUORATE_LAB/node2/data/volumes/shop_db{,.before-*}/_data/file"
+	names "$screen" 'The volume shop_db.found-'
+	same $'42\nrescued' on node2 "cat $QUORATE_LAB/node2/data/volumes/shop_db{,.found-*}/_data/file"
 }

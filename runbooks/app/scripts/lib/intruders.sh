@@ -1,7 +1,6 @@
 # shellcheck shell=sh disable=SC2154
 # After a power cut, a unit of the machine can start containers on half-exchanged data. They can write into the restored files,
-# which the fetched backup shares, so no comparison would notice it. The file `starts` has the containers before the exchange, and
-# its time is that of the exchange.
+# which the fetched backup shares, so no comparison would notice it. The file `starts` has the containers before the exchange.
 
 list_starts() {
   ids=$(docker ps -aq -f "label=com.docker.compose.project=$APP" -f label=com.docker.compose.oneoff=False &&
