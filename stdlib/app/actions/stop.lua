@@ -19,8 +19,12 @@ local function remove_services(m, ignored)
   end
   if present[1] then m:docker("service", "rm", map(present, "ID")) end
   for _ = 1, 600 do
+    local tasks = list_tasks()
+    if not tasks[1] then break end
     -- After a power cut, Docker never removes the container of a task that has not started (seen on 29.10.2).
-    if all(list_tasks(), function(one) return one.State.Status == "created" end) then break end
+    for _, task in ipairs(filter(tasks, function(one) return one.State.Status == "created" end)) do
+      m.all[task.on]:try { "docker", "rm", task.Id }
+    end
     m.ctx.sleep(0.5)
   end
   local left = find(list_tasks(), lib.is_up)
