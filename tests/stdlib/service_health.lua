@@ -339,21 +339,21 @@ end
 local function offers_rollback(...) return ((after_update(...).fix or {}).inputs or {}).roll_back ~= nil end
 local function crash_loop() return { task(1, "ready", "ready", 1), crashed(45), crashed(35), crashed(25) } end
 local function unplaced() return { task(nil, "pending", "running", 300, { err = "no suitable node" }) } end
-local function pinned(name) return { Placement = { Constraints = list{ "node.hostname==" .. name } } } end
+local function bound_to(name) return { Placement = { Constraints = list{ "node.hostname==" .. name } } } end
 
 test("only an update that has not ended explains a task without a node", function()
   local function lacks_image()
     return { task(1, "ready", "ready", 1), task(1, "rejected", "shutdown", 5, { err = "No such image" }) }
   end
   for state, answers in pairs { updating = { true, true }, paused = { false, true }, completed = { false, true } } do
-    same(answers[1], offers_rollback(state, unplaced(), { template = pinned "typo" }), state)
+    same(answers[1], offers_rollback(state, unplaced(), { template = bound_to "typo" }), state)
     same(answers[2], offers_rollback(state, lacks_image()), state)
     same(true, offers_rollback(state, crash_loop()), state)
   end
 end)
 
 test("the loss of its own node explains a fault instead of the update, and that of another node does not", function()
-  same(false, offers_rollback("updating", unplaced(), { template = pinned "node2", node = lose_node2 }))
+  same(false, offers_rollback("updating", unplaced(), { template = bound_to "node2", node = lose_node2 }))
   same(true, offers_rollback("completed", crash_loop(), { node = lose_node2 }))
 end)
 
@@ -368,16 +368,19 @@ test("no rollback frees a service from its data, or needs a deleted secret", fun
     return template
   end
   local function between(old, new) return { previous = version("web:1", old), template = version("web:2", new) } end
-  local found = after_update("paused", crash_loop(), between({}, pinned "node1"))
+  local found = after_update("paused", crash_loop(), between({}, bound_to "node1"))
   same(nil, found.fix)
   has(found.advice, "WITHOUT ITS DATA")
-  same(true, offers_rollback("paused", crash_loop(), between(pinned "node1", pinned "node1")))
+  same(true, offers_rollback("paused", crash_loop(), between(bound_to "node1", bound_to "node1")))
   same(false, offers_rollback("paused", crash_loop(), between({}, {})))
-  same(false, offers_rollback("paused", crash_loop(), between(pinned "node3", pinned "node1")))
-  same(true, offers_rollback("updating", unplaced(), between(pinned "node3", pinned "typo")))
-  local renamed = between({}, {})
-  renamed.previous.ContainerSpec.Mounts[1].Source = "db1"
-  has(after_update("paused", crash_loop(), renamed).advice, "uses db1")
+  same(false, offers_rollback("paused", crash_loop(), between(bound_to "node3", bound_to "node1")))
+  same(true, offers_rollback("updating", unplaced(), between(bound_to "node3", bound_to "typo")))
+  has(after_update("paused", crash_loop(), between(bound_to "gone", bound_to "node1")).advice, "fits no active node")
+  local moved = between(bound_to "node1", bound_to "node1")
+  moved.template.ContainerSpec.Mounts[2] = { Type = "bind", Source = "/srv/new", Target = "/new" }
+  has(after_update("paused", crash_loop(), moved).advice, "has other mounts (db:/db)")
+  local typo = task(1, "rejected", "shutdown", 5, { err = "bind source path does not exist: /srv/new" })
+  same(true, offers_rollback("paused", { task(1, "ready", "ready", 1), typo }, moved))
   local previous = { ContainerSpec = { Image = "web:1", Secrets = list{ { SecretID = "k1", SecretName = "key" } } } }
   has(after_update("paused", crash_loop(), { previous = previous, secrets = list{} }).advice, "needs the secret key")
   same(true, offers_rollback("paused", crash_loop(), { previous = previous, secrets = list{ { ID = "k1" } } }))

@@ -169,15 +169,15 @@ findings.tasks_missing = finding {
       local first = services[names[1]]
       local of_engine = find(health.causes(first), "restart")
       local restart = of_engine and restart_plan.fix(s, of_engine.nodes or {})
-      local updated = filter(names, function(name) -- a stopped engine can have its database, and starts without a loss
-        return services[name].failed_update ~= nil and not library "swarm/startup".candidates(s)[1]
-      end)
+      local updated = filter(names, function(name) return services[name].failed_update ~= nil end)
       local refusals = swarm.describe_refused_rollbacks(s, updated)
       if may_have_recovered(first, now) then found.wait = { text = "the proof that its new task stays up", timeout = "75s" } end
       if all(names, function(name) return waiting_data.awaits_restore(s, name) end) then
         found.is_lasting, found.wait = true, nil
       elseif restart then
         found.advice, found.fix, found.evidence[#found.evidence + 1] = nil, restart, of_engine.restart.otherwise
+      elseif updated[1] and library "swarm/startup".candidates(s)[1] then -- such an engine can have the service's database
+        found.advice = "This has followed an update. First start the stopped engines. Then run " .. suggest("diagnose")
       elseif updated[1] then
         local cause = find(health.causes(services[updated[1]]), function(p) return p.kind ~= "update" and p.next ~= nil end)
         local correction = "correct it with docker service update" .. (cause and ". " .. cause.next or "")
@@ -186,8 +186,9 @@ findings.tasks_missing = finding {
             "old version. To keep the new one, " .. correction)
           found.advice, found.fix = nil, { runbook = "swarm/repair-services", inputs = { roll_back = updated } }
         else
-          found.advice = "This has followed an update. " .. refusals .. " Deploy a version that works, on the node that " ..
-            "has its data, or " .. correction
+          found.advice = "This has followed an update. " .. refusals .. " Each further update loses the old settings, so " ..
+            "first save them (PreviousSpec in docker service inspect " .. updated[1] .. "). Then deploy a version that " ..
+            "works, on the node that has its data, or " .. correction
         end
         found.explains = map(filter(map(updated, function(name) return services[name] end), "saved_by"), "saved_by")
       elseif health.is_stuck(first) then

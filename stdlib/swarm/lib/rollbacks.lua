@@ -20,15 +20,20 @@ local function describe_template(spec)
   return json.encode(template)
 end
 
+local function list_places(service)
+  return values(map(local_data.list_mounts(service), function(mount, source) return source .. ":" .. tostring(mount.Target) end))
+end
+
 -- The old version must find the present data. The operator can have moved it with the update, unless the new version fits no
--- node. → a sentence without its subject, or nil
-local function find_other_data(service, before, homes, old_homes)
-  local mounts, old_mounts = local_data.list_mounts(service), local_data.list_mounts(before)
-  local others = filter(keys(old_mounts), function(source) return not mounts[source] end)
-  if others[1] then return "uses " .. text.names(others) end
+-- node, or `lacks_mount`. → a sentence without its subject, or nil
+local function find_other_data(service, before, homes, old_homes, lacks_mount)
+  local places, old_places = list_places(service), list_places(before)
+  if not lacks_mount and table.concat(places, " ") ~= table.concat(old_places, " ") then
+    return "has other mounts (" .. (old_places[1] and text.names(old_places) or "no local data") .. ")"
+  end
   local has_other_node = homes[1] and any(old_homes, function(id) return not contains(homes, id) end) or
     old_homes[2] and not (before.Spec.Mode or {}).Global
-  return next(old_mounts) and has_other_node and "can run on another node" or nil
+  return old_places[1] and has_other_node and "can run on another node" or nil
 end
 
 -- The swarm protects only the objects that the present version uses. → the names of the others that are gone
@@ -56,8 +61,10 @@ function lib.find_failed_update(view, service, entry)
   local homes, before = scheduler.list_homes(view, service), { ID = service.ID, Spec = old }
   if homes[1] and all(homes, function(id) return view.node[id].Status.State ~= "ready" end) then return nil end
   local image, old_homes = (old.TaskTemplate.ContainerSpec or {}).Image, scheduler.list_homes(view, before)
-  local deleted, other = list_deleted(view, old.TaskTemplate), find_other_data(service, before, homes, old_homes)
-  local obstacle = deleted[1] and "the old version needs " .. text.names(deleted) .. ", which the swarm no longer has" or
+  local lacks_mount = any(health.problems(entry), function(p) return p.kind == "mount" end)
+  local deleted, other = list_deleted(view, old.TaskTemplate), find_other_data(service, before, homes, old_homes, lacks_mount)
+  local obstacle = not old_homes[1] and "the old version fits no active node" or
+    deleted[1] and "the old version needs " .. text.names(deleted) .. ", which the swarm no longer has" or
     other and "the old version " .. other .. ", and so could start WITHOUT ITS DATA"
   return { began = status.StartedAt, image = image ~= (service.Spec.TaskTemplate.ContainerSpec or {}).Image and image or nil,
            obstacle = obstacle or nil }
