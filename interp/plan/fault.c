@@ -98,6 +98,25 @@ static bool is_false_capability(const struct findings *found, const char *code) 
     return false;
 }
 
+/* members: a situation of the fault's cluster, or NULL. */
+static const struct val *changes_since(struct arena *a, struct loader *ld, const struct val *fault, const struct val *values,
+                                       const struct val *members) {
+    const struct site_cluster *cluster = members ? cluster_of(ld, fault, values) : NULL;
+    return cluster ? cluster_call(cluster, "changes_since", val_get(values, cluster->name), members, a, err_new(a)) : NULL;
+}
+
+bool fault_has_only_stops(struct arena *a, struct loader *ld, const struct val *fault, const struct val *values,
+                          const struct val *explained) {
+    const struct val *members = val_get(fault, "members");
+    if (lacks_part(fault, values))
+        return false;
+    const struct val *all = changes_since(a, ld, fault, values, members);
+    if (!val_get(all, "other") || val_get(all, "start") || val_get(all, "writes"))
+        return false;
+    const struct val *rest = changes_since(a, ld, fault, values, val_map_with(a, members, "explained", explained));
+    return rest && !val_get(rest, "other");
+}
+
 struct fault_verdict fault_compare(struct arena *a, struct loader *ld, const struct val *fault, const struct val *values) {
     const char *what = val_get_str(fault, "what", ""), *code = val_get_str(fault, "finding", "");
     const struct fault_verdict unobserved = {.change = FAULT_UNOBSERVED,
@@ -105,9 +124,7 @@ struct fault_verdict fault_compare(struct arena *a, struct loader *ld, const str
     if (lacks_part(fault, values))
         return unobserved;
     const struct findings found = look_at(a, ld, fault, values);
-    const struct site_cluster *cluster = val_get(fault, "members") ? cluster_of(ld, fault, values) : NULL;
-    const struct val *members = cluster ? cluster_call(cluster, "changes_since", val_get(values, cluster->name),
-                                                       val_get(fault, "members"), a, err_new(a)) : NULL;
+    const struct val *members = changes_since(a, ld, fault, values, val_get(fault, "members"));
     const char *change = val_get_str(members, "writes", val_get_str(members, "start", val_get_str(members, "other", NULL)));
     struct fault_verdict v = {.has_start = val_get(members, "start"), .has_writes = val_get(members, "writes")};
     const bool lacks_member = val_get_bool(members, "is_incomplete", false);

@@ -131,8 +131,12 @@ struct explanation {
 };
 
 /* A failed step explains only the state that it has declared. So it needs the word of its `done`, or names its members. */
-static struct explanation explain(const struct evaluator *ev, const struct run *r, const char *part) {
-    struct explanation e = {.members = val_map_new(ev->arena)};
+static struct explanation explain(struct arena *a, struct loader *ld, const struct run *r, const struct val *now,
+                                  const char *part) {
+    const struct evaluator ev = {.arena = a, .ld = ld, .state = model_new(ld->sandbox)};
+    struct explanation e = {.members = val_map_new(a)};
+    for (size_t i = 0; i < val_len(now); i++)
+        model_set(ev.state, now->map.pairs[i].key, now->map.pairs[i].val);
     for (struct map_iter i = map_iter(r->items); map_next(&i);) {
         const struct item *it = i.value;
         const struct step *st = it->fan->step;
@@ -143,32 +147,29 @@ static struct explanation explain(const struct evaluator *ev, const struct run *
         }
         const bool has_failed = it->outcome == OUT_FAILED && !it->cause;
         e.has_doubt |= !has_failed && step_may_change(st) && !step_is_modelled(st);
-        e.covers_part |= declares_part(ev->arena, st, part) &&
+        e.covers_part |= declares_part(a, st, part) &&
                          (!has_failed || (st->def && st->def->fn[FN_DONE] &&
-                                          eval_done(ev, st->def, it->with, it->before, &ignored) == OUT_OK));
+                                          eval_done(&ev, st->def, it->with, it->before, &ignored) == OUT_OK));
         for (const char *const *key = member_change_keys; it->change && !strcmp(st->change->cluster->name, part) && *key; key++)
             if (val_get_str(it->change, *key, NULL))
-                val_map_set(ev->arena, e.members, val_get_str(it->change, *key, NULL),
-                            val_bool(ev->arena, strcmp(*key, "stops") != 0 && strcmp(*key, "fences") != 0));
+                val_map_set(a, e.members, val_get_str(it->change, *key, NULL),
+                            val_bool(a, strcmp(*key, "stops") != 0 && strcmp(*key, "fences") != 0));
     }
+    model_free(ev.state);
     return e;
 }
 
 /* then, now: part → value. */
 static struct outdated find_revival(struct arena *a, struct loader *ld, const struct run *r, const struct val *then,
                                     const struct val *now) {
-    struct evaluator ev = {.arena = a, .ld = ld, .state = model_new(ld->sandbox)};
     struct outdated found = {0};
-    for (size_t i = 0; i < val_len(now); i++)
-        model_set(ev.state, now->map.pairs[i].key, now->map.pairs[i].val);
     for (const struct val_pair *p = now->map.pairs; !found.why && p && p < now->map.pairs + val_len(now); p++) {
         if (!val_get(then, p->key) || val_equal(val_get(then, p->key), p->val))
             continue;
-        const struct explanation own = explain(&ev, r, p->key);
+        const struct explanation own = explain(a, ld, r, now, p->key);
         const char *why = own.covers_part ? NULL : fault_revival(a, ld, p->key, then, now, own.members);
         found = why && own.has_doubt ? with_doubt(a, why) : because(why);
     }
-    model_free(ev.state);
     return found;
 }
 
@@ -191,7 +192,10 @@ static struct outdated judge_round(struct arena *a, struct loader *ld, const str
     const struct val *last = last_values(a, r, fault), *then = own.is_possible ? fault_in(a, ld, fault, last) : fault;
     if (!then && fault_compare(a, ld, fault, last).change == FAULT_ENDED)
         return because(NULL); /* the run has seen the end, and fault_holds_back judges it */
-    const struct fault_verdict v = fault_compare(a, ld, then ? then : fault, values);
+    /* A fault looks different after the stop that the run has begun. */
+    const struct val *seen = then ? then : fault, *stops = explain(a, ld, r, values, val_get_str(fault, "layer", "")).members;
+    const struct fault_verdict v = fault_has_only_stops(a, ld, seen, values, stops) ? (struct fault_verdict){0}
+                                                                                    : fault_compare(a, ld, seen, values);
     if (v.change == FAULT_ENDED && own.is_possible && own.is_unsettled && (!runbook_can_lose(r->rb) || own.sets_result))
         return because(NULL);
     if (v.change == FAULT_ENDED && own.is_possible && own.is_unsettled)

@@ -60,7 +60,8 @@ functions.changes_since = func {
         local starts = (situation.explained or {})[name] -- false: a step stops the member, which does not explain a start
         -- Any manager can speak for an instance on several machines.
         if c.is_solo and c.leader and works[was.condition] and works[now.condition] then text = nil end
-        -- One start runs a solo cluster on all its machines.
+        -- One stop ends a solo cluster on all its machines, and one start runs it there.
+        if c.is_solo and kind == "other" and next(situation.explained or {}) then starts = false end
         if c.is_solo and c.members[name].role == "following" and (situation.explained or {})[c.leader] then starts = true end
         if text and not starts and (starts == nil or kind == "start") then changes[kind] = changes[kind] or text end
       end

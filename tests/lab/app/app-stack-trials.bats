@@ -69,6 +69,25 @@ one_instant="restore_check: { web: \"wget -qO- 127.0.0.1/cgi-bin/audit | awk '{ 
 	done
 }
 
+@test "a repair whose worker loses its power after the removal of the services continues with resume" {
+	serve_repository "$BATS_FILE_TMPDIR/server.pid"
+	use_site 'node1, node2'
+	start_plain_stack 'node.hostname == node2'
+	order node1 3
+	back_up
+	lose node2
+	use_site 'node1, node2, node3'
+	until_ 90 ends 1 diagnose 'shop_postgres of node2'
+	quorate_start cut repair --approve app/restore --attest node2 --discard node1,node2
+	once cut 600 same '' docker_on node1 service ls -q
+	slay cut all
+	"$lab" kill node3
+	"$lab" start node3
+	quorate_end cut
+	ends 0 'resume last --yes'
+	same '3 3 3' ask_shop node1 audit
+}
+
 @test "the pauses of six machines overlap, whatever --parallel is" {
 	lab_up 6 --no-swarm --ssh
 	create_repository
