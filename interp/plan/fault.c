@@ -98,23 +98,9 @@ static bool is_false_capability(const struct findings *found, const char *code) 
     return false;
 }
 
-/* members: a situation of the fault's cluster, or NULL. */
-static const struct val *changes_since(struct arena *a, struct loader *ld, const struct val *fault, const struct val *values,
-                                       const struct val *members) {
-    const struct site_cluster *cluster = members ? cluster_of(ld, fault, values) : NULL;
-    return cluster ? cluster_call(cluster, "changes_since", val_get(values, cluster->name), members, a, err_new(a)) : NULL;
-}
-
-bool fault_has_only_stops(struct arena *a, struct loader *ld, const struct val *fault, const struct val *values,
-                          const struct val *explained) {
+const struct val *fault_expect_stops(struct arena *a, const struct val *fault, const struct val *explained) {
     const struct val *members = val_get(fault, "members");
-    if (lacks_part(fault, values))
-        return false;
-    const struct val *all = changes_since(a, ld, fault, values, members);
-    if (!val_get(all, "other") || val_get(all, "start") || val_get(all, "writes"))
-        return false;
-    const struct val *rest = changes_since(a, ld, fault, values, val_map_with(a, members, "explained", explained));
-    return rest && !val_get(rest, "other");
+    return members ? val_map_with(a, fault, "members", val_map_with(a, members, "stopping", explained)) : fault;
 }
 
 struct fault_verdict fault_compare(struct arena *a, struct loader *ld, const struct val *fault, const struct val *values) {
@@ -124,10 +110,14 @@ struct fault_verdict fault_compare(struct arena *a, struct loader *ld, const str
     if (lacks_part(fault, values))
         return unobserved;
     const struct findings found = look_at(a, ld, fault, values);
-    const struct val *members = changes_since(a, ld, fault, values, val_get(fault, "members"));
+    const struct site_cluster *cluster = val_get(fault, "members") ? cluster_of(ld, fault, values) : NULL;
+    const struct val *members = cluster ? cluster_call(cluster, "changes_since", val_get(values, cluster->name),
+                                                       val_get(fault, "members"), a, err_new(a)) : NULL;
     const char *change = val_get_str(members, "writes", val_get_str(members, "start", val_get_str(members, "other", NULL)));
     struct fault_verdict v = {.has_start = val_get(members, "start"), .has_writes = val_get(members, "writes")};
     const bool lacks_member = val_get_bool(members, "is_incomplete", false);
+    if (!change && val_get(members, "has_own_stop")) /* a fault looks different after such a stop */
+        return v;
     bool is_same;
     const struct finding *f = find_match(a, &found, fault, &is_same);
     const bool is_unseen = lacks_member || val_get(found.failed, code);

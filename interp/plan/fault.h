@@ -31,9 +31,8 @@ const struct val *fault_in(struct arena *a, struct loader *ld, const struct val 
  * then, now: part → value. explained: member → whether a step has started it; false: a step has stopped it. */
 const char *fault_revival(struct arena *a, struct loader *ld, const char *part, const struct val *then, const struct val *now,
                           const struct val *explained);
-/* Whether members have stopped since the fault was seen, all by the steps in `explained`, and no member has changed otherwise. */
-bool fault_has_only_stops(struct arena *a, struct loader *ld, const struct val *fault, const struct val *values,
-                          const struct val *explained);
+/* Returns the fault for a comparison in which the stops of `explained` are no change. */
+const struct val *fault_expect_stops(struct arena *a, const struct val *fault, const struct val *explained);
 struct fault_verdict fault_compare(struct arena *a, struct loader *ld, const struct val *fault, const struct val *values);
 
 #endif

@@ -192,10 +192,8 @@ static struct outdated judge_round(struct arena *a, struct loader *ld, const str
     const struct val *last = last_values(a, r, fault), *then = own.is_possible ? fault_in(a, ld, fault, last) : fault;
     if (!then && fault_compare(a, ld, fault, last).change == FAULT_ENDED)
         return because(NULL); /* the run has seen the end, and fault_holds_back judges it */
-    /* A fault looks different after the stop that the run has begun. */
-    const struct val *seen = then ? then : fault, *stops = explain(a, ld, r, values, val_get_str(fault, "layer", "")).members;
-    const struct fault_verdict v = fault_has_only_stops(a, ld, seen, values, stops) ? (struct fault_verdict){0}
-                                                                                    : fault_compare(a, ld, seen, values);
+    const struct val *explained = explain(a, ld, r, values, val_get_str(fault, "layer", "")).members;
+    const struct fault_verdict v = fault_compare(a, ld, fault_expect_stops(a, then ? then : fault, explained), values);
     if (v.change == FAULT_ENDED && own.is_possible && own.is_unsettled && (!runbook_can_lose(r->rb) || own.sets_result))
         return because(NULL);
     if (v.change == FAULT_ENDED && own.is_possible && own.is_unsettled)

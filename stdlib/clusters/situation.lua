@@ -42,26 +42,33 @@ local function describe_change(name, was, now)
   end
 end
 
+-- stopping: member → false if an open step stops it. One stop ends a solo cluster on all its machines.
+local function is_own_stop(c, name, was, now, stopping)
+  local is_meant = stopping[name] == false or c.is_solo and contains(values(stopping), false)
+  return is_meant and works[was.condition] and not works[now.condition]
+end
+
 functions.situation = func {
   summary = "situation(cluster) → the facts about the members on which the approval of a repair relies",
   call = function(c) return { members = map(c.members, entry_of) } end,
 }
 
 functions.changes_since = func {
-  summary = "changes_since(cluster, situation) → { writes, start, other, is_incomplete }: the first change of each kind as " ..
-    "text, and whether a member that was readable is unknown now and can hide the fault",
+  summary = "changes_since(cluster, situation) → { writes, start, other, has_own_stop, is_incomplete }: the first change " ..
+    "of each kind as text, and whether a member that was readable is unknown now and can hide the fault",
   call = function(c, situation)
     local changes, has_unknown = {}, false
     for _, name in ipairs(sorted(keys(c.members))) do
       local was, now = situation.members[name] or { condition = "unknown" }, entry_of(c.members[name])
       has_unknown = has_unknown or now.condition == "unknown" and was.condition ~= "unknown"
-      if now.condition ~= "unknown" then
+      if now.condition ~= "unknown" and is_own_stop(c, name, was, now, situation.stopping or {}) then
+        changes.has_own_stop = true
+      elseif now.condition ~= "unknown" then
         local text, kind = describe_change(name, was, now)
         local starts = (situation.explained or {})[name] -- false: a step stops the member, which does not explain a start
         -- Any manager can speak for an instance on several machines.
         if c.is_solo and c.leader and works[was.condition] and works[now.condition] then text = nil end
-        -- One stop ends a solo cluster on all its machines, and one start runs it there.
-        if c.is_solo and kind == "other" and next(situation.explained or {}) then starts = false end
+        -- One start runs a solo cluster on all its machines.
         if c.is_solo and c.members[name].role == "following" and (situation.explained or {})[c.leader] then starts = true end
         if text and not starts and (starts == nil or kind == "start") then changes[kind] = changes[kind] or text end
       end

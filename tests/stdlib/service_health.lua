@@ -378,9 +378,14 @@ test("no rollback frees a service from its data, or needs a deleted secret", fun
   has(after_update("paused", crash_loop(), between(bound_to "gone", bound_to "node1")).advice, "fits no active node")
   local moved = between(bound_to "node1", bound_to "node1")
   moved.template.ContainerSpec.Mounts[2] = { Type = "bind", Source = "/srv/new", Target = "/new" }
-  has(after_update("paused", crash_loop(), moved).advice, "has other mounts (db:/db)")
+  has(after_update("paused", crash_loop(), moved).advice, "has other mounts (db)")
   local typo = task(1, "rejected", "shutdown", 5, { err = "bind source path does not exist: /srv/new" })
   same(true, offers_rollback("paused", { task(1, "ready", "ready", 1), typo }, moved))
+  table.remove(moved.template.ContainerSpec.Mounts, 1) -- the disk of the new place can be unmounted
+  same(false, offers_rollback("completed", { task(1, "ready", "ready", 1), typo }, moved))
+  local other_target = between(bound_to "node1", bound_to "node1")
+  other_target.template.ContainerSpec.Mounts[1].Target = "/bd"
+  same(true, offers_rollback("paused", crash_loop(), other_target))
   local previous = { ContainerSpec = { Image = "web:1", Secrets = list{ { SecretID = "k1", SecretName = "key" } } } }
   has(after_update("paused", crash_loop(), { previous = previous, secrets = list{} }).advice, "needs the secret key")
   same(true, offers_rollback("paused", crash_loop(), { previous = previous, secrets = list{ { ID = "k1" } } }))

@@ -18,16 +18,15 @@ local function remove_services(m, ignored)
     end
   end
   if present[1] then m:docker("service", "rm", map(present, "ID")) end
+  -- After a power cut, Docker never removes the container of a task that has not started (seen on 29.10.2).
+  local function is_unstarted(task) return task.State.Status == "created" end
   for _ = 1, 600 do
-    local tasks = list_tasks()
-    if not tasks[1] then break end
-    -- After a power cut, Docker never removes the container of a task that has not started (seen on 29.10.2).
-    for _, task in ipairs(filter(tasks, function(one) return one.State.Status == "created" end)) do
-      m.all[task.on]:try { "docker", "rm", task.Id }
-    end
+    if all(list_tasks(), is_unstarted) then break end
     m.ctx.sleep(0.5)
   end
-  local left = find(list_tasks(), lib.is_up)
+  local tasks = list_tasks()
+  for _, task in ipairs(filter(tasks, is_unstarted)) do m.all[task.on]:try { "docker", "rm", task.Id } end
+  local left = find(tasks, lib.is_up)
   if left then m.ctx.fail("A task of " .. m.job.project .. " does not stop on " .. left.on) end
   m:each(function(own) own:run_script([[docker ps -aq -f "label=$1" | xargs -r docker rm]], mark) end)
 end

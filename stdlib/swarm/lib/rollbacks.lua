@@ -20,15 +20,11 @@ local function describe_template(spec)
   return json.encode(template)
 end
 
-local function list_places(service)
-  return values(map(local_data.list_mounts(service), function(mount, source) return source .. ":" .. tostring(mount.Target) end))
-end
-
 -- The old version must find the present data. The operator can have moved it with the update, unless the new version fits no
--- node, or `lacks_mount`. → a sentence without its subject, or nil
+-- node. `lacks_mount`: an added mount can be the fault. → a sentence without its subject, or nil
 local function find_other_data(service, before, homes, old_homes, lacks_mount)
-  local places, old_places = list_places(service), list_places(before)
-  if not lacks_mount and table.concat(places, " ") ~= table.concat(old_places, " ") then
+  local places, old_places = keys(local_data.list_mounts(service)), keys(local_data.list_mounts(before))
+  if any(old_places, function(one) return not contains(places, one) end) or #places > #old_places and not lacks_mount then
     return "has other mounts (" .. (old_places[1] and text.names(old_places) or "no local data") .. ")"
   end
   local has_other_node = homes[1] and any(old_homes, function(id) return not contains(homes, id) end) or
