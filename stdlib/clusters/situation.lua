@@ -42,10 +42,13 @@ local function describe_change(name, was, now)
   end
 end
 
--- stopping: member → false if an open step stops it. One stop ends a solo cluster on all its machines.
+-- stopping: member → false if an open step stops it. One stop ends a solo cluster on all its machines. The stop of a restore also
+-- marks an empty machine, which counts as one with data from then on.
 local function is_own_stop(c, name, was, now, stopping)
   local is_meant = stopping[name] == false or c.is_solo and contains(values(stopping), false)
-  return is_meant and works[was.condition] and not works[now.condition]
+  local value = c.members[name].value
+  local is_marked = was.position and members.is_zero(was.position) and type(value) == "table" and value.is_restoring
+  return is_meant and not works[now.condition] and (works[was.condition] or is_marked)
 end
 
 functions.situation = func {
@@ -61,7 +64,7 @@ functions.changes_since = func {
     for _, name in ipairs(sorted(keys(c.members))) do
       local was, now = situation.members[name] or { condition = "unknown" }, entry_of(c.members[name])
       has_unknown = has_unknown or now.condition == "unknown" and was.condition ~= "unknown"
-      if now.condition ~= "unknown" and is_own_stop(c, name, was, now, situation.stopping or {}) then
+      if now.condition ~= "unknown" and is_own_stop(c, name, was, now, situation.stopping or situation.explained or {}) then
         changes.has_own_stop = true
       elseif now.condition ~= "unknown" then
         local text, kind = describe_change(name, was, now)

@@ -42,6 +42,18 @@ test("the start of a solo cluster explains the start of its other machines, and 
   same("a leads now", change(true, { a = false }))
 end)
 
+test("the stop of a solo cluster explains the mark of its restore on an empty machine, and no other data", function()
+  local function find_writes(position, value, stopping)
+    local c = { is_solo = true, members = { a = { role = "down" }, b = { role = "down", position = 2, value = value } } }
+    local before = { a = { condition = "leading" }, b = { condition = "down", position = position } }
+    return load_file "situation.lua".changes_since.call(c, { members = before, stopping = stopping }).writes
+  end
+  same(nil, find_writes(0, { is_restoring = true }, { a = false }))
+  same("the stopped member b has new writes", find_writes(0, {}, { a = false }))
+  same("the stopped member b has new writes", find_writes(1, { is_restoring = true }, { a = false }))
+  same("the stopped member b has new writes", find_writes(0, { is_restoring = true }, {}))
+end)
+
 test("an outage lacks one leader, its majority or its writes", function()
   local function has_outage(kind, a, b, c)
     return functions.has_outage.call{ kind = kind, members = { a = a, b = { role = b }, c = { role = c } } }
