@@ -79,9 +79,17 @@ unlock_now() {
 	act 0 swarm.archive node=node3 "file=$work/other.tgz" "${about[@]}" cluster_id=abc autolock=true
 	same "abc true" jq -r '"\(.cluster_id) \(.autolock)"' "$work/other.tgz.json"
 	act 0 swarm.start_engine node=node3 "command=['$lab', start, '{node}']" "root=$root" locked=false restored=false \
-		managers=3 "retry_stop_command=['$lab', stop, '{node}']"
+		managers=3 'machines={}' "retry_stop_command=['$lab', stop, '{node}']"
 	managers_are node1 node2 node3
 	unlock_now
+}
+
+@test "swarm.unpack needs an attestation for a manager that only the backup knows" {
+	local lost=10.99.$QUORATE_LAB_NET.9 with=(node=node3 "file=$work/swarm.tgz" "root=$root" former=old3)
+	with+=("machines={ lost: { role: manager, former: old9, alias: $lost, addr: $lost } }")
+	act 5 swarm.unpack "${with[@]}"
+	names act old9 "$lost"
+	act 0 swarm.unpack "${with[@]}" --attest "$lost:untried"
 }
 
 # ---- an autolocked swarm

@@ -47,7 +47,8 @@ in_net() { ip -n "qlab$QUORATE_LAB_NET-$1" "${@:2}"; }
 	flat | grep -E "$(address_of node3)[^0-9][^.]*$(address_of node3)0"
 	grep -F "address: $(address_of node3)0" "$desk/site.yaml"
 	for node in node4 node5; do # no engine knows the new addresses of the workers
-		echo "  $node: { engine: \"ssh://root@$(address_of "$node")0\", address: $(address_of "$node")0 }" >>"$desk/site.yaml"
+		sed -i "/^nodes:/a\\  $node: { engine: \"ssh://root@$(address_of "$node")0\", address: $(address_of "$node")0 }" \
+			"$desk/site.yaml"
 	done
 	follow_to_the_end
 	follow # the only manager is a warning
