@@ -121,6 +121,20 @@ ended() {
 	tasks_run web 4
 }
 
+@test "swarm.roll_back takes back only the update that it names" {
+	local began
+	docker_on node1 service create -d --quiet --no-resolve-image --name job --env VERSION=1 lab/sleep
+	until_ 60 tasks_run job 1
+	docker_on node1 service update -d --no-resolve-image --env-add VERSION=2 job
+	until_ 60 same completed docker_on node1 service inspect job --format '{{.UpdateStatus.State}}'
+	began=$(engine_get node1 /services/job | jq -r .UpdateStatus.StartedAt)
+	act 1 swarm.roll_back service=job update=earlier
+	names act 'another update'
+	act 0 swarm.roll_back service=job "update='$began'"
+	same '[VERSION=1]' docker_on node1 service inspect job --format '{{.Spec.TaskTemplate.ContainerSpec.Env}}'
+	docker_on node1 service rm job
+}
+
 @test "swarm.export and swarm.recreate restore all missing objects, or one service with its secret" {
 	local file=$work/objects.json
 	mkdir -p "$work/secrets"
